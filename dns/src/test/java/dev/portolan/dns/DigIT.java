@@ -7,23 +7,22 @@ import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.Fleet;
 import dev.portolan.dns.fixture.MemoryStore;
 import dev.portolan.dns.fixture.Tool;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +30,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** The server as dig sees it. */
-@EnabledIf("digIsThere")
 @Timeout(60)
 class DigIT {
     private static final String COREFILE =
@@ -54,9 +52,9 @@ class DigIT {
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private DnsServer server;
 
-    static boolean digIsThere() {
-        return List.of("/usr/bin/dig", "/usr/local/bin/dig", "/bin/dig").stream()
-                .anyMatch(p -> Files.exists(Path.of(p)));
+    @BeforeAll
+    static void requirePrograms() {
+        ExternalPrograms.require("dig");
     }
 
     @BeforeEach

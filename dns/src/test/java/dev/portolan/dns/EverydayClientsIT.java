@@ -9,6 +9,7 @@ import dev.portolan.dns.fixture.Fleet;
 import dev.portolan.dns.fixture.MemoryStore;
 import dev.portolan.dns.fixture.Prometheus;
 import dev.portolan.dns.fixture.Tool;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -70,6 +71,10 @@ class EverydayClientsIT {
     /** With the search list of a pod; libc knows of port 53 alone. */
     @Test
     void getentThroughLibc() throws Exception {
+        ExternalPrograms.require("bash");
+        ExternalPrograms.require("mount");
+        ExternalPrograms.require("getent");
+
         assumeThat(System.getProperty("user.name"))
                 .as("port 53 and another resolv.conf need root")
                 .isEqualTo("root");

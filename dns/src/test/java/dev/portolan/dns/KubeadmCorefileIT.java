@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.portolan.dns.catalog.CatalogObjects;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.MemoryStore;
+import dev.portolan.dns.fixture.Tool;
 import dev.portolan.dns.kubernetes.ClusterFixture;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -15,22 +17,16 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 
 /** The Corefile that kubeadm writes, as it is, seen by dig. */
-@EnabledIf("digIsThere")
 @Timeout(60)
 class KubeadmCorefileIT {
     private static final String COREFILE =
@@ -65,13 +61,10 @@ class KubeadmCorefileIT {
 
     private static DnsServer server;
 
-    static boolean digIsThere() {
-        return List.of("/usr/bin/dig", "/usr/local/bin/dig", "/bin/dig").stream()
-                .anyMatch(p -> Files.exists(Path.of(p)));
-    }
-
     @BeforeAll
     static void start() throws IOException {
+        ExternalPrograms.require("dig");
+
         for (int port : new int[] {53, 8080, 8181, 9153}) {
             assumeTrue(isFree(port), "port " + port + " is taken, or not for this user");
         }
@@ -133,11 +126,9 @@ class KubeadmCorefileIT {
     /** The lines that dig prints, with runs of white space made one space. */
     private static List<String> dig(String... args) throws Exception {
         List<String> command =
-                new ArrayList<>(List.of("dig", "@" + ADDRESS, "+time=5", "+tries=1", "+nocookie"));
+                new ArrayList<>(List.of("@" + ADDRESS, "+time=5", "+tries=1", "+nocookie"));
         command.addAll(List.of(args));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        String output = Tool.run("dig", command.toArray(String[]::new));
         return output.lines()
                 .map(line -> line.replaceAll("\\s+", " ").trim())
                 .filter(line -> !line.isEmpty())

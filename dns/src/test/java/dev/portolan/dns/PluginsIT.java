@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.fixture.Servers;
+import dev.portolan.dns.fixture.Tool;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -12,7 +13,6 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
@@ -35,11 +35,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Plugins that need a server with sockets to be seen at work. */
 @Timeout(60)
@@ -57,7 +55,6 @@ class PluginsIT {
     }
 
     @Test
-    @EnabledIf("dev.portolan.dns.DigIT#digIsThere")
     void aclChaosAndNsidAsDigSeesThem() throws Exception {
         serve(
                 """
@@ -280,12 +277,8 @@ class PluginsIT {
 
     private String dig(String... args) throws Exception {
         List<String> command =
-                new ArrayList<>(
-                        List.of("dig", "@127.0.0.1", "-p", Integer.toString(port), "+tries=1"));
+                new ArrayList<>(List.of("@127.0.0.1", "-p", Integer.toString(port), "+tries=1"));
         command.addAll(List.of(args));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-        return output;
+        return Tool.run("dig", command.toArray(String[]::new));
     }
 }

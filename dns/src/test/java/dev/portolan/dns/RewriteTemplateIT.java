@@ -3,6 +3,7 @@ package dev.portolan.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.dns.fixture.Servers;
+import dev.portolan.dns.fixture.Tool;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -10,16 +11,12 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Old names for machines whose addresses are written in their new ones; views by who asks. */
-@EnabledIf("dev.portolan.dns.DigIT#digIsThere")
 class RewriteTemplateIT {
     private static final String COREFILE =
             """
@@ -96,12 +93,9 @@ class RewriteTemplateIT {
     private List<String> dig(String... args) throws Exception {
         int port = server.addresses().get("dns://127.0.0.1:0").getPort();
         List<String> command =
-                new ArrayList<>(
-                        List.of("dig", "@127.0.0.1", "-p", Integer.toString(port), "+tries=1"));
+                new ArrayList<>(List.of("@127.0.0.1", "-p", Integer.toString(port), "+tries=1"));
         command.addAll(List.of(args));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        String output = Tool.run("dig", command.toArray(String[]::new));
         return output.lines()
                 .map(line -> line.replaceAll("\\s+", " ").trim())
                 .filter(line -> !line.isEmpty())

@@ -9,6 +9,7 @@ import dev.portolan.dns.fixture.Certificates;
 import dev.portolan.dns.fixture.DnsOverGrpc;
 import dev.portolan.dns.fixture.MemoryStore;
 import dev.portolan.dns.fixture.Tool;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -239,6 +240,8 @@ class TransportsIT {
     }
 
     private String serial(String scheme) throws Exception {
+        ExternalPrograms.require("openssl");
+
         String shown =
                 Tool.run(
                         "sh",

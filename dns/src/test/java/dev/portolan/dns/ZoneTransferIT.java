@@ -7,15 +7,16 @@ import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.MemoryStore;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -31,7 +32,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Whole zones on their way to dig, to a second server of ours and to NSD. */
-@EnabledIf("digIsThere")
 @Timeout(120)
 class ZoneTransferIT {
     /** More than fit into one message. */
@@ -45,17 +45,9 @@ class ZoneTransferIT {
     private int secondaryPort;
     private DnsServer primary;
 
-    static boolean digIsThere() {
-        return isThere("dig");
-    }
-
-    static boolean nsdIsThere() {
-        return isThere("nsd");
-    }
-
-    private static boolean isThere(String program) {
-        return List.of("/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/bin").stream()
-                .anyMatch(path -> Files.isExecutable(Path.of(path, program)));
+    @BeforeAll
+    static void requirePrograms() {
+        ExternalPrograms.require("dig");
     }
 
     @BeforeEach
@@ -193,7 +185,6 @@ class ZoneTransferIT {
     }
 
     @Test
-    @EnabledIf("nsdIsThere")
     void nsdCopiesTheZoneAndHearsOfChanges() throws Exception {
         Path configuration =
                 Files.writeString(
@@ -221,7 +212,11 @@ class ZoneTransferIT {
                         """
                                 .formatted(secondaryPort, folder, port));
         Process nsd =
-                new ProcessBuilder("nsd", "-d", "-c", configuration.toString())
+                new ProcessBuilder(
+                                ExternalPrograms.require("nsd").toString(),
+                                "-d",
+                                "-c",
+                                configuration.toString())
                         .redirectErrorStream(true)
                         .redirectOutput(folder.resolve("nsd.log").toFile())
                         .start();

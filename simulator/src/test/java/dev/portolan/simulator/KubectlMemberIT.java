@@ -2,8 +2,8 @@ package dev.portolan.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Namespace;
 
 import org.junit.jupiter.api.AfterEach;
@@ -76,10 +76,11 @@ class KubectlMemberIT {
     private StartedFleet started;
     private SimulatedCluster member;
     private Path kubeconfig;
+    private Path binary;
 
     @BeforeEach
     void start() throws Exception {
-        assumeTrue(hasKubectl(), "kubectl is not installed: a member is not seen through it");
+        binary = ExternalPrograms.kubectl();
         started = new StartedFleet(1, folder);
         member = started.member(0);
         kubeconfig = folder.resolve("kubeconfig");
@@ -153,7 +154,7 @@ class KubectlMemberIT {
 
     private String kubectl(String... arguments) throws IOException, InterruptedException {
         List<String> command =
-                new ArrayList<>(List.of("kubectl", "--kubeconfig", kubeconfig.toString()));
+                new ArrayList<>(List.of(binary.toString(), "--kubeconfig", kubeconfig.toString()));
         command.addAll(List.of(arguments));
         Path output = Files.createTempFile(folder, "kubectl", ".out");
         Process process =
@@ -168,14 +169,5 @@ class KubectlMemberIT {
         String text = Files.readString(output, StandardCharsets.UTF_8);
         assertThat(ended && process.exitValue() == 0).as("%s:%n%s", command, text).isTrue();
         return text;
-    }
-
-    private static boolean hasKubectl() throws InterruptedException {
-        try {
-            Process process = new ProcessBuilder("kubectl", "version", "--client").start();
-            return process.waitFor(20, TimeUnit.SECONDS) && process.exitValue() == 0;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

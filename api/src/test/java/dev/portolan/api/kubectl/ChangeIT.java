@@ -3,6 +3,7 @@ package dev.portolan.api.kubectl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.api.RunningServer;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -107,6 +108,7 @@ class ChangeIT {
 
     @Test
     void editsInAnEditor(Kubectl kubectl) throws Exception {
+        ExternalPrograms.require("sed");
         applyWeb(kubectl);
         Path editor =
                 Path.of(

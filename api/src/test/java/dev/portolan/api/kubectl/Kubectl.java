@@ -12,18 +12,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** The real kubectl, with a kubeconfig, a home and a cache of its own. */
 final class Kubectl {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
-
-    /**
-     * Some installations have a kubectl that picks another by the server's version; a test names
-     * the one it means.
-     */
-    private static final List<String> NAMES = List.of("kubectl.1.32", "kubectl");
 
     private final Path binary;
     private final Path folder;
@@ -51,22 +44,6 @@ final class Kubectl {
             assertThat(exit).as("exit; stdout: %s", out).isNotZero();
             return err;
         }
-    }
-
-    /** The binary, if one is installed. */
-    static Optional<Path> find() {
-        List<Path> folders = new ArrayList<>();
-        for (String folder : System.getenv().getOrDefault("PATH", "").split(":")) {
-            folders.add(Path.of(folder));
-            Path link = Path.of(folder, "kubectl");
-            if (Files.exists(link)) {
-                folders.add(realFolder(link));
-            }
-        }
-        return NAMES.stream()
-                .flatMap(name -> folders.stream().map(folder -> folder.resolve(name)))
-                .filter(Files::isExecutable)
-                .findFirst();
     }
 
     Path kubeconfig() {
@@ -159,14 +136,6 @@ final class Kubectl {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-        }
-    }
-
-    private static Path realFolder(Path link) {
-        try {
-            return Path.of("/").resolve(link.toRealPath().getParent());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -1,8 +1,7 @@
 package dev.portolan.api.kubectl;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
-
 import dev.portolan.api.RunningServer;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -14,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -29,13 +27,12 @@ final class WithKubectl implements ParameterResolver {
     private record Session(RunningServer server, Path binary, Path folder)
             implements AutoCloseable {
         static Session open() {
-            Optional<Path> binary = Kubectl.find();
-            assumeThat(binary).as("kubectl is not installed: these tests are skipped").isPresent();
+            Path binary = ExternalPrograms.kubectl();
             try {
                 Path folder = Files.createTempDirectory("portolan-kubectl");
                 RunningServer server = RunningServer.ofFederation();
                 server.kubeconfig().write(folder.resolve("kubeconfig"));
-                return new Session(server, binary.get(), folder);
+                return new Session(server, binary, folder);
             } catch (IOException e) {
                 throw new AssertionError(e);
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.chaos.disk.PreloadLibrary;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class ControlChaosIT {
         "DEPOSED_BY_PAUSE, 8",
     })
     void losesNothingAndExplainsEverything(Kind kind, long seed) throws Exception {
-        assumeCompilerFor(kind);
+        requirePrograms(kind);
         RoundResult result = new Round(kind, seed, scratch, library).run();
 
         note(result);
@@ -55,7 +56,7 @@ class ControlChaosIT {
 
     @Test
     void noticesAPowerCutWhereSyncsAreForgotten() throws Exception {
-        assumeCompilerFor(Kind.POWER_CUT);
+        requirePrograms(Kind.POWER_CUT);
         RoundResult result = new Round(Kind.POWER_CUT, 2, scratch, library).withLyingDisks().run();
 
         assertThat(result.anomalies())
@@ -63,10 +64,12 @@ class ControlChaosIT {
                 .anySatisfy(it -> assertThat(it).contains("not shown to be linearizable"));
     }
 
-    private static void assumeCompilerFor(Kind kind) {
-        assumeTrue(
-                !kind.needsDisks() || library.isPresent(),
-                "no gcc here (Debian: apt install gcc libc6-dev)");
+    private static void requirePrograms(Kind kind) {
+        ExternalPrograms.require("kill");
+        if (kind.needsDisks()) {
+            ExternalPrograms.require("gcc");
+            assumeTrue(library.isPresent(), "simulated power cuts need Linux");
+        }
     }
 
     private static void note(RoundResult result) throws IOException {

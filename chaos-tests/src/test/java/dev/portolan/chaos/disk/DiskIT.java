@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.chaos.disk.PowerCut.Names;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +43,8 @@ class DiskIT {
 
     @BeforeEach
     void insert() throws IOException {
-        assumeTrue(library.isPresent(), "no gcc here (Debian: apt install gcc libc6-dev)");
+        ExternalPrograms.require("gcc");
+        assumeTrue(library.isPresent(), "simulated power cuts need Linux");
         disk = Disk.create(library.orElseThrow(), scratch.resolve("disk"), scratch.resolve("side"));
         root = disk.directory();
     }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.portolan.model.fixture.ExternalPrograms;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -155,7 +157,12 @@ class RepositoryTest {
     private static List<String> trackedFiles() throws Exception {
         assumeTrue(Files.exists(ROOT.resolve(".git")), "not a git checkout");
         Process git =
-                new ProcessBuilder("git", "-c", "safe.directory=*", "ls-files", "-z")
+                new ProcessBuilder(
+                                ExternalPrograms.require("git").toString(),
+                                "-c",
+                                "safe.directory=*",
+                                "ls-files",
+                                "-z")
                         .directory(ROOT.toFile())
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();

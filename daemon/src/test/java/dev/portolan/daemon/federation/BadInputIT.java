@@ -2,11 +2,11 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.FleetPlan;
@@ -56,10 +56,9 @@ class BadInputIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<Path> binary = Kubectl.find();
-        assumeTrue(binary.isPresent(), "no kubectl on the PATH");
+        Path binary = ExternalPrograms.kubectl();
         federation = TestFederation.start(FleetPlan.demo().first(1).onFreePorts(NETWORK), 1);
-        kubectl = new Kubectl(binary.orElseThrow(), federation.kubeconfig(), home);
+        kubectl = new Kubectl(binary, federation.kubeconfig(), home);
         assertThat(kubectl.apply("web.yaml", DEPLOYMENT))
                 .isEqualTo(new Kubectl.Run(0, "deployment.apps/web created\n", ""));
     }

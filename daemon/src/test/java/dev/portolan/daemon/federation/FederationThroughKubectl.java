@@ -2,14 +2,13 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.simulator.FleetPlan;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 
 /** A running federation and the real kubectl at it, in the namespace {@code default}. */
 record FederationThroughKubectl(TestFederation federation, Kubectl kubectl)
@@ -23,12 +22,11 @@ record FederationThroughKubectl(TestFederation federation, Kubectl kubectl)
      * @param home for what kubectl writes
      */
     static FederationThroughKubectl start(int members, int network, Path home) throws Exception {
-        Optional<Path> binary = Kubectl.find();
-        assumeTrue(binary.isPresent(), "no kubectl on the PATH");
+        Path binary = ExternalPrograms.kubectl();
         TestFederation federation =
                 TestFederation.start(FleetPlan.demo().first(members).onFreePorts(network), 1);
         return new FederationThroughKubectl(
-                federation, new Kubectl(binary.orElseThrow(), federation.kubeconfig(), home));
+                federation, new Kubectl(binary, federation.kubeconfig(), home));
     }
 
     void apply(String manifest) throws Exception {

@@ -2,11 +2,11 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.simulator.FleetPlan;
 import dev.portolan.simulator.SimulatedCluster;
@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 
 /** A member joined as other federations' users do it: a Secret with a kubeconfig, and its name. */
 @Timeout(200)
@@ -52,11 +51,10 @@ class KubeconfigIT {
 
     @Test
     void runsWorkOnAMemberThatIsKnownByItsKubeconfigAlone() throws Exception {
-        Optional<Path> binary = Kubectl.find();
-        assumeTrue(binary.isPresent(), "no kubectl on the PATH");
+        Path binary = ExternalPrograms.kubectl();
         FleetPlan plan = FleetPlan.demo().first(1).onFreePorts(NETWORK);
         try (TestFederation federation = TestFederation.start(plan, 1)) {
-            Kubectl kubectl = new Kubectl(binary.orElseThrow(), federation.kubeconfig(), home);
+            Kubectl kubectl = new Kubectl(binary, federation.kubeconfig(), home);
             SimulatedCluster frankfurt = federation.fleet().members().getFirst();
             assertThat(kubectl.run("delete", "memberclusters", "--all").exit()).isZero();
             assertThat(

@@ -2,9 +2,9 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Namespace;
@@ -34,10 +34,9 @@ class PlacementQuotaIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<Path> binary = Kubectl.find();
-        assumeTrue(binary.isPresent(), "no kubectl on the PATH");
+        Path binary = ExternalPrograms.kubectl();
         federation = TestFederation.start(FleetPlan.demo().first(2).onFreePorts(NETWORK), 1);
-        kubectl = new Kubectl(binary.orElseThrow(), federation.kubeconfig(), home);
+        kubectl = new Kubectl(binary, federation.kubeconfig(), home);
         apply(
                 """
                 apiVersion: v1

@@ -3,6 +3,7 @@ package dev.portolan.daemon.federation;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.api.security.Kubeconfig;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,9 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * The API server of Kubernetes itself, with its etcd, on loopback. Nothing controls or runs what is
@@ -76,28 +75,19 @@ final class RealKubernetes implements AutoCloseable {
                         .toYaml());
     }
 
-    /** Empty where Kubernetes or etcd is not installed. */
-    static Optional<RealKubernetes> start(Path folder) throws Exception {
-        Optional<Path> etcd = find("etcd");
-        Optional<Path> apiServer = find("kube-apiserver");
-        if (etcd.isEmpty() || apiServer.isEmpty()) {
-            return Optional.empty();
-        }
+    /** Starts etcd and the API server, with their files in the folder. */
+    static RealKubernetes start(Path folder) throws Exception {
+        Path etcd = ExternalPrograms.require("etcd");
+        Path apiServer = ExternalPrograms.require("kube-apiserver");
+
         var kubernetes = new RealKubernetes(folder);
         try {
-            kubernetes.start(etcd.get(), apiServer.get());
-            return Optional.of(kubernetes);
+            kubernetes.start(etcd, apiServer);
+            return kubernetes;
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             kubernetes.close();
             throw e;
         }
-    }
-
-    private static Optional<Path> find(String program) {
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-                .map(folder -> Path.of(folder, program))
-                .filter(Files::isExecutable)
-                .findFirst();
     }
 
     private void start(Path program, String... options) throws IOException {

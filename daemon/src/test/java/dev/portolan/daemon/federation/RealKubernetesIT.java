@@ -2,7 +2,6 @@ package dev.portolan.daemon.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.portolan.control.MemoryStore;
 import dev.portolan.daemon.cluster.FollowedClusters;
@@ -12,6 +11,7 @@ import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.catalog.CatalogObjects;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.fixture.ExternalPrograms;
 import dev.portolan.simulator.FleetPlan;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -115,11 +115,10 @@ class RealKubernetesIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Optional<Path> binary = Kubectl.find();
-        assumeTrue(binary.isPresent(), "no kubectl on the PATH");
-        kubernetes = RealKubernetes.start(Files.createDirectories(home.resolve("real")));
-        assumeTrue(kubernetes.isPresent(), "no etcd or no kube-apiserver on the PATH");
-        inside = new Kubectl(binary.get(), kubernetes.get().kubeconfig(), home);
+        Path binary = ExternalPrograms.kubectl();
+        kubernetes =
+                Optional.of(RealKubernetes.start(Files.createDirectories(home.resolve("real"))));
+        inside = new Kubectl(binary, kubernetes.get().kubeconfig(), home);
         await().atMost(SOON).until(() -> inside.run("get", "--raw", "/readyz").exit() == 0);
         await().atMost(SOON).until(() -> inside.apply("node", NODE).exit() == 0);
         inside("patch", "node", "one", "--subresource=status", "--type=merge", "-p", NODE_STATUS);

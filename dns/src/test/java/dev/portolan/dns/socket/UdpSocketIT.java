@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.portolan.dns.fixture.Tool;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -171,6 +172,9 @@ class UdpSocketIT {
 
     /** What a program prints in a network of its own. */
     private static String inOwnNetwork(String setUp, Class<?> program) throws Exception {
+        ExternalPrograms.require("bash");
+        ExternalPrograms.require("ip");
+
         assumeThat(System.getProperty("user.name"))
                 .as("a network of its own needs root")
                 .isEqualTo("root");

@@ -8,15 +8,16 @@ import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.Fleet;
 import dev.portolan.dns.fixture.MemoryStore;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.DNSKEYRecord;
 
@@ -26,21 +27,19 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Signed answers as a validating resolver sees them: BIND's delv. */
-@EnabledIf("delvIsThere")
 @Timeout(60)
 class DelvIT {
     @TempDir Path folder;
 
     private DnsServer server;
 
-    static boolean delvIsThere() {
-        return List.of("/usr/bin/delv", "/usr/local/bin/delv", "/bin/delv").stream()
-                .anyMatch(p -> Files.exists(Path.of(p)));
+    @BeforeAll
+    static void requirePrograms() {
+        ExternalPrograms.require("delv");
     }
 
     @BeforeEach

@@ -1,7 +1,6 @@
 package dev.portolan.dns.plugin.dnstap;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.dns.DnsOptions;
@@ -9,6 +8,7 @@ import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.MemoryStore;
 import dev.portolan.dns.fixture.Tool;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -156,12 +156,12 @@ class DnstapIT {
 
     /** Starts a collector; what it has got is in the file once {@link #read} is called. */
     private Path collect(String... listening) throws IOException {
-        assumeThat(Path.of("/usr/bin/fstrm_capture")).as("fstrm_capture").isExecutable();
+
         Path file = folder.resolve("queries.dnstap");
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                "fstrm_capture",
+                                ExternalPrograms.require("fstrm_capture").toString(),
                                 "-t",
                                 "protobuf:dnstap.Dnstap",
                                 "-w",

@@ -7,10 +7,10 @@ import dev.portolan.dns.plugin.ServerParts;
 import dev.portolan.dns.plugin.dnssec.KeyFiles;
 import dev.portolan.dns.plugin.dnssec.SigningKey;
 import dev.portolan.dns.wire.DomainName;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -41,10 +41,6 @@ class SignedFileTest {
 
     private Instant now = Instant.now();
     private SignedFile file;
-
-    static boolean verifierIsThere() {
-        return Files.exists(Path.of("/usr/bin/dnssec-verify"));
-    }
 
     @BeforeEach
     void write() throws Exception {
@@ -82,13 +78,12 @@ class SignedFileTest {
     }
 
     @Test
-    @EnabledIf("verifierIsThere")
     void isValidForTheToolOfBind() throws Exception {
         file.renew();
 
         Process process =
                 new ProcessBuilder(
-                                "/usr/bin/dnssec-verify",
+                                ExternalPrograms.require("dnssec-verify").toString(),
                                 "-z",
                                 "-o",
                                 "example.org.",

@@ -6,20 +6,19 @@ import dev.portolan.dns.DnsOptions;
 import dev.portolan.dns.DnsServer;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.fixture.MemoryStore;
+import dev.portolan.dns.fixture.Tool;
+import dev.portolan.model.fixture.ExternalPrograms;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +26,15 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Signed queries and answers, as dig makes and checks them. */
-@EnabledIf("digIsThere")
 @Timeout(60)
 class TsigIT {
     private static final String SECRET = "NoTCJU+DMqFWywaPyxSijrDEA/eC3nK0xi3AMEZuPVk=";
 
     private DnsServer server;
 
-    static boolean digIsThere() {
-        return Files.exists(Path.of("/usr/bin/dig"));
+    @BeforeAll
+    static void requirePrograms() {
+        ExternalPrograms.require("dig");
     }
 
     @BeforeEach
@@ -89,11 +88,9 @@ class TsigIT {
 
     private String dig(String... args) throws Exception {
         int port = server.addresses().get("dns://127.0.0.1:0").getPort();
-        List<String> command =
-                new ArrayList<>(List.of("dig", "@127.0.0.1", "-p", Integer.toString(port)));
+        List<String> command = new ArrayList<>(List.of("@127.0.0.1", "-p", Integer.toString(port)));
         command.addAll(List.of(args));
         command.addAll(List.of("www.auth.example", "A"));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return Tool.run("dig", command.toArray(String[]::new));
     }
 }
