@@ -1,5 +1,6 @@
 package dev.portolan.api.schema;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
@@ -48,7 +49,15 @@ final class DefinitionFiles {
                 : KubernetesSchemas.schema(definition);
     }
 
-    private static ObjectNode load(String name) {
+    /** Returns a copy of a shared or Kubernetes definition as it is written. */
+    static JsonNode source(String definition) {
+        return SHARED.has(definition)
+                ? SHARED.required(definition).deepCopy()
+                : KubernetesSchemas.source(definition);
+    }
+
+    /** Reads a file, named without its ending, into a tree that the caller owns. */
+    static ObjectNode load(String name) {
         String file = "kinds/" + name + ".yaml";
         try (InputStream in =
                 Objects.requireNonNull(DefinitionFiles.class.getResourceAsStream(file), file)) {

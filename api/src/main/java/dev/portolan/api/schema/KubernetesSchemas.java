@@ -33,6 +33,11 @@ final class KubernetesSchemas {
         return READ.apply(name);
     }
 
+    /** Returns a copy of a definition as it is written. */
+    static JsonNode source(String name) {
+        return DEFINITIONS.required(name).deepCopy();
+    }
+
     static String description(String name) {
         return DEFINITIONS.path(name).path("description").asText();
     }

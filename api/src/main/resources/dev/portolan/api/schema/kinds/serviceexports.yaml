@@ -9,7 +9,7 @@ spec:
     plural: serviceexports
     singular: serviceexport
     shortNames: [svcex, svcexport]
-    categories: [portolan]
+    categories: [portolan, multicluster]
   versions:
     - name: v1alpha1
       served: true

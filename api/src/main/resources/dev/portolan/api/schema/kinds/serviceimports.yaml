@@ -9,7 +9,7 @@ spec:
     plural: serviceimports
     singular: serviceimport
     shortNames: [svcim, svcimport]
-    categories: [portolan]
+    categories: [portolan, multicluster]
   versions:
     - name: v1alpha1
       served: true
@@ -17,8 +17,8 @@ spec:
       subresources: {status: {}}
       additionalPrinterColumns:
         - {name: Type, type: string, jsonPath: .spec.type, description: ClusterSetIP or Headless.}
-        - {name: IP, type: string, function: importIps, description: Its addresses in this cluster.}
-        - {name: Clusters, type: string, function: importClusters, description: The clusters that export it.}
+        - {name: IP, type: string, function: importIps, jsonPath: .spec.ips, description: Its addresses in this cluster.}
+        - {name: Clusters, type: string, function: importClusters, jsonPath: .status.clusters, description: The clusters that export it.}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
       schema:
         openAPIV3Schema:
@@ -28,8 +28,9 @@ spec:
             spec: {$ref: io.x-k8s.multicluster.ServiceImportSpec, description: What the service is.}
             status:
               type: object
-              description: Who exports it.
+              description: The exporting clusters and the state of the import.
               properties:
+                endpointSliceObjects: {type: string, enum: [Present, Absent], description: Whether this cluster has EndpointSlices for the import.}
                 clusters:
                   type: array
                   description: The clusters that export it.
@@ -52,8 +53,8 @@ spec:
       subresources: {status: {}}
       additionalPrinterColumns:
         - {name: Type, type: string, jsonPath: .spec.type, description: ClusterSetIP or Headless.}
-        - {name: IP, type: string, function: importIps, description: Its addresses in this cluster.}
-        - {name: Clusters, type: string, function: importClusters, description: The clusters that export it.}
+        - {name: IP, type: string, function: importIps, jsonPath: .spec.ips, description: Its addresses in this cluster.}
+        - {name: Clusters, type: string, function: importClusters, jsonPath: .status.clusters, description: The clusters that export it.}
         - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
       schema:
         openAPIV3Schema:
@@ -63,8 +64,9 @@ spec:
             spec: {$ref: io.x-k8s.multicluster.ServiceImportSpec, description: What the service is.}
             status:
               type: object
-              description: Who exports it.
+              description: The exporting clusters and the state of the import.
               properties:
+                endpointSliceObjects: {type: string, enum: [Present, Absent], description: Whether this cluster has EndpointSlices for the import.}
                 clusters:
                   type: array
                   description: The clusters that export it.
