@@ -9,6 +9,7 @@ import dev.portolan.model.service.ExportConflicts;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServicePort;
+import dev.portolan.model.service.TrafficSettings;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -148,7 +149,9 @@ record Report(
                         exportedAt,
                         servingSince,
                         drained,
-                        ExportedMetadata.NONE));
+                        ExportedMetadata.NONE,
+                        TrafficSettings.DEFAULT,
+                        false));
     }
 
     /** Everything but the cluster, which stands before it. */

@@ -6,6 +6,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.service.ExportConflicts;
 import dev.portolan.model.service.ExportedMetadata;
+import dev.portolan.model.service.TrafficSettings;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -165,6 +166,7 @@ record ServiceTable(
                         ? exporting
                         : exporting.stream()
                                 .filter(report -> !resolution.excludes(report.cluster()))
+                                .filter(report -> !resolution.lostEveryPort(report.ports()))
                                 .toList();
         Exporter[] exporters = new Exporter[served.size()];
         boolean gateways = false;
@@ -205,6 +207,7 @@ record ServiceTable(
                     first.ports(),
                     first.headless() ? Optional.empty() : first.sessionAffinitySeconds(),
                     ExportedMetadata.NONE,
+                    TrafficSettings.DEFAULT,
                     List.of());
         }
         return ExportConflicts.resolve(

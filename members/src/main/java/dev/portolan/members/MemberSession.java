@@ -22,7 +22,6 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.workload.ServiceRef;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +53,7 @@ final class MemberSession implements AutoCloseable {
     private final MembersOptions options;
     private final Leadership leadership;
     private final EventSink events;
+    private final InstantSource clock;
     private final MemberObserver observer;
     private final ManifestApplier applier;
     private final ImportPlanner imports;
@@ -77,6 +77,7 @@ final class MemberSession implements AutoCloseable {
         this.options = options;
         this.leadership = leadership;
         this.events = events;
+        this.clock = clock;
         imports = new ImportPlanner(federation);
         exports = new ExportReporter(connection, clock);
         observer =
@@ -190,7 +191,7 @@ final class MemberSession implements AutoCloseable {
             if (synced && leadership.leading().isPresent()) {
                 exports.report(
                         observer.exports(),
-                        board.view(connection.member()).services().keySet(),
+                        board.view(connection.member()).services(),
                         picture.exported());
             }
         }
@@ -228,16 +229,15 @@ final class MemberSession implements AutoCloseable {
             FederationPicture picture, MemberCluster member, MemberView view) {
         Map<ClusterName, MemberCluster> members = new HashMap<>();
         picture.members().forEach((name, other) -> members.put(name, other.cluster()));
-        Map<ServiceRef, List<String>> addresses = new HashMap<>();
-        view.services().forEach((ref, own) -> addresses.put(ref, own.spec().importIps()));
         var importer =
                 new ImportPlanner.Importer(
                         member,
                         view.namespaces(),
                         view.inventory().map(Inventory::apis).orElse(member.status().apis()),
-                        addresses);
+                        view.carried());
         Map<ResourceKey, Document> derived =
-                new HashMap<>(imports.derivedFor(importer, picture.exported(), members));
+                new HashMap<>(
+                        imports.derivedFor(importer, picture.exported(), members, clock.instant()));
         derived.put(AgentObjects.PEERS, peers(picture));
         return derived;
     }

@@ -1,16 +1,21 @@
 package dev.portolan.members.imports;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.service.ExportConflicts.Conflict;
 import dev.portolan.model.service.ExportedMetadata;
+import dev.portolan.model.service.MemberService;
 
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -19,15 +24,31 @@ import java.util.stream.Collectors;
  * differ). All exports of a name say what they differ in. Pure.
  */
 public final class ExportConditions {
+    /** The upstream CRD rejects a message of more than 32,768 characters. */
+    private static final int MAX_MESSAGE_CHARS = 4_096;
+
     private ExportConditions() {}
 
+    /** The state of the Service that an export names. */
+    public enum ServiceState {
+        MISSING,
+        EXTERNAL_NAME,
+        EXPORTABLE;
+
+        static ServiceState of(MemberService.Spec report) {
+            if (report.externalName()) {
+                return EXTERNAL_NAME;
+            }
+            return report.hasAddresses() ? EXPORTABLE : MISSING;
+        }
+    }
+
     /**
-     * Whose export it is.
+     * The location of an export.
      *
-     * @param member the one that the export is in; empty for an export of the whole federation
-     * @param hasService whether there is a Service of this name, exportable or not
+     * @param member the member that holds the export; empty for an export of the whole federation
      */
-    public record Place(Optional<ClusterName> member, boolean hasService) {}
+    public record Place(Optional<ClusterName> member, ServiceState service) {}
 
     /** The export with its new conditions; empty where they are as they should be. */
     public static Optional<Document> next(
@@ -39,13 +60,24 @@ public final class ExportConditions {
         for (Condition condition : conditions(export, place, exported, now)) {
             after = condition.mergeInto(after);
         }
-        if (after.equals(before)) {
-            return Optional.empty();
+        JsonNode written = Json.array(after);
+        if (export.has("metadata", "generation")) {
+            for (JsonNode condition : written) {
+                ((ObjectNode) condition)
+                        .set("observedGeneration", export.at("metadata", "generation"));
+            }
         }
-        List<Condition> changed = after;
-        return Optional.of(
-                export.edit(
-                        root -> root.withObject("/status").set("conditions", Json.array(changed))));
+        Document changed =
+                export.edit(root -> root.withObject("/status").set("conditions", written));
+        return isCurrent(export, before, after) ? Optional.empty() : Optional.of(changed);
+    }
+
+    private static boolean isCurrent(
+            Document export, List<Condition> before, List<Condition> after) {
+        long generation = export.at("metadata", "generation").asLong();
+        return Set.copyOf(after).equals(Set.copyOf(before))
+                && export.items("status", "conditions").stream()
+                        .allMatch(one -> one.path("observedGeneration").asLong() == generation);
     }
 
     private static List<Condition> conditions(
@@ -65,7 +97,7 @@ public final class ExportConditions {
 
     private static Condition valid(
             Document export, Place place, Optional<Exported> here, Instant now) {
-        if (here.isPresent()) {
+        if (here.isPresent() || place.service() == ServiceState.EXPORTABLE) {
             List<String> leftOut = ExportedMetadata.leftOut(export);
             return Condition.of(
                     "Valid",
@@ -77,7 +109,7 @@ public final class ExportConditions {
                                     : "; its imports cannot have " + String.join(", ", leftOut)),
                     now);
         }
-        return place.hasService()
+        return place.service() == ServiceState.EXTERNAL_NAME
                 ? Condition.of(
                         "Valid",
                         false,
@@ -136,6 +168,12 @@ public final class ExportConditions {
     }
 
     private static String messages(Exported service) {
-        return conflicts(service).stream().map(Conflict::message).collect(Collectors.joining("; "));
+        String all =
+                conflicts(service).stream()
+                        .map(Conflict::message)
+                        .collect(Collectors.joining("; "));
+        return all.length() <= MAX_MESSAGE_CHARS
+                ? all
+                : all.substring(0, MAX_MESSAGE_CHARS) + "...";
     }
 }

@@ -5,6 +5,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 
 import org.slf4j.Logger;
@@ -12,13 +13,14 @@ import org.slf4j.LoggerFactory;
 
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * Tells the ServiceExports inside a member what has become of them. What cannot be written, or has
- * changed in the meantime, is written the next time. Used by one thread.
+ * Writes the conditions of the ServiceExports inside a member. A failed write is repeated on the
+ * next pass. Used by one thread.
  */
 public final class ExportReporter {
     private static final Logger LOG = LoggerFactory.getLogger(ExportReporter.class);
@@ -33,22 +35,25 @@ public final class ExportReporter {
 
     /**
      * @param exports the member's own
-     * @param services names of all that the member reports
+     * @param services the services that the member reports
      */
     public void report(
-            Collection<Document> exports, Set<ServiceRef> services, List<Exported> exported) {
+            Collection<Document> exports,
+            Map<ServiceRef, MemberService> services,
+            List<Exported> exported) {
+        Map<ServiceRef, Exported> byName = new HashMap<>();
+        exported.forEach(service -> byName.put(service.service(), service));
         for (Document export : exports) {
             ServiceRef ref = new ServiceRef(export.namespace(), export.name());
+            MemberService own = services.get(ref);
             var place =
                     new ExportConditions.Place(
-                            Optional.of(connection.member()), services.contains(ref));
+                            Optional.of(connection.member()),
+                            own == null
+                                    ? ExportConditions.ServiceState.MISSING
+                                    : ExportConditions.ServiceState.of(own.spec()));
             ExportConditions.next(
-                            export,
-                            place,
-                            exported.stream()
-                                    .filter(service -> service.service().equals(ref))
-                                    .findFirst(),
-                            clock.instant())
+                            export, place, Optional.ofNullable(byName.get(ref)), clock.instant())
                     .ifPresent(this::write);
         }
     }

@@ -9,6 +9,7 @@ import dev.portolan.model.workload.ServiceRef;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +19,14 @@ import java.util.TreeMap;
 /**
  * A service that is exported and has something behind it.
  *
- * @param resolution what is served where the exporters differ
+ * @param since the creation time of the oldest export
+ * @param resolution the merged service and its conflicts
  * @param exporters what each reports, in the order of their names, without those of another type
  *     than is served; a member that does not answer keeps its place
  */
 public record Exported(
         ServiceRef service,
+        Instant since,
         ExportConflicts.Resolution resolution,
         List<MemberService.Spec> exporters) {
     public Exported {
@@ -64,7 +67,8 @@ public record Exported(
                         .sorted(Comparator.comparing(Export::cluster))
                         .map(Export::spec)
                         .toList();
-        return new Exported(service, resolution, exporters);
+        Instant since = Collections.min(exports, Comparator.comparing(Export::since)).since();
+        return new Exported(service, since, resolution, exporters);
     }
 
     public boolean headless() {

@@ -37,11 +37,17 @@ public final class ImportNames {
         return service(imported) + "." + source;
     }
 
-    /** A port's name: of several, each needs one. */
-    static String port(Exported service, ServicePort port) {
-        return port.name().isEmpty() && service.resolution().ports().size() > 1
-                ? "p" + port.port()
-                : port.name();
+    /**
+     * Returns a port of the import for the derived Service or its EndpointSlices, which kube-proxy
+     * matches by name. If there are several ports, each needs a name.
+     */
+    static ServicePort port(Exported service, ServicePort port, int number) {
+        boolean needsName = port.name().isEmpty() && service.resolution().ports().size() > 1;
+        return new ServicePort(
+                needsName ? "p" + port.port() : port.name(),
+                port.protocol(),
+                number,
+                port.appProtocol());
     }
 
     /** An object that stands for an import, or for a part of one. */

@@ -1,6 +1,5 @@
 package dev.portolan.members.imports;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.FederationUid;
@@ -11,9 +10,9 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.workload.ServiceRef;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which derived objects an importing member needs for the exported services: a ServiceImport, its
- * EndpointSlices and, for one with a virtual address, the Service that has it. Pure.
+ * Plans the objects that a member needs for each exported service: a ServiceImport, its
+ * EndpointSlices and, unless it is headless, a {@link DerivedService}. Pure.
  */
 public final class ImportPlanner {
     /** The newest first. */
@@ -36,98 +35,101 @@ public final class ImportPlanner {
     }
 
     /**
-     * Who imports.
+     * The importing member.
      *
-     * @param namespaces that the member has: services are imported into these alone
+     * @param namespaces its active namespaces; services are imported only into these
      * @param apis the kinds that it serves, as {@code group/version/Kind}
-     * @param addresses the virtual addresses that imports have there so far
+     * @param present its objects that belong to this federation
      */
     public record Importer(
             MemberCluster member,
             Set<Namespace> namespaces,
             Set<String> apis,
-            Map<ServiceRef, List<String>> addresses) {
+            Map<ResourceKey, Document> present) {
         public Importer {
             namespaces = Set.copyOf(namespaces);
             apis = Set.copyOf(apis);
-            addresses = Map.copyOf(addresses);
+            present = Map.copyOf(present);
         }
 
-        /** Empty where the member does not know the kind: then there are no ServiceImports. */
+        /** Empty if the member lacks the CRD; it then gets no ServiceImports. */
         private Optional<String> importVersion() {
             return IMPORT_VERSIONS.stream()
                     .filter(version -> apis.contains(version + "/ServiceImport"))
                     .findFirst();
         }
+
+        private Optional<Document> serviceImport(ServiceRef service) {
+            return Optional.ofNullable(
+                    present.get(
+                            new ResourceKey(
+                                    ResourceType.SERVICE_IMPORTS,
+                                    service.namespace(),
+                                    service.name())));
+        }
+
+        private Optional<Document> allocatedService(ServiceRef service) {
+            var key =
+                    new ResourceKey(
+                            ResourceType.SERVICES,
+                            service.namespace(),
+                            ImportNames.service(service.name()));
+            return Optional.ofNullable(present.get(key))
+                    .filter(derived -> !DerivedService.clusterIps(derived).isEmpty());
+        }
     }
 
     /**
-     * @param members all that there are
+     * Returns the objects, stamped for this federation.
+     *
+     * @param members all members of the federation
      */
     public Map<ResourceKey, Document> derivedFor(
-            Importer importer, List<Exported> exported, Map<ClusterName, MemberCluster> members) {
-        ImportedSlices slices = new ImportedSlices(importer.member(), members);
+            Importer importer,
+            List<Exported> exported,
+            Map<ClusterName, MemberCluster> members,
+            Instant now) {
         Map<ResourceKey, Document> derived = new HashMap<>();
         for (Exported service : exported) {
-            if (importer.namespaces().contains(service.service().namespace())) {
-                slices.of(service)
-                        .forEach(slice -> put(derived, ResourceType.ENDPOINT_SLICES, slice));
-                if (!service.headless()) {
-                    put(derived, ResourceType.SERVICES, service(service));
-                }
-                serviceImport(importer, service)
-                        .ifPresent(object -> put(derived, ResourceType.SERVICE_IMPORTS, object));
+            if (!importer.namespaces().contains(service.service().namespace())) {
+                continue;
             }
+            var slices = new ImportedSlices(service, importer.member(), members);
+            for (ObjectNode slice : slices.build()) {
+                addOwner(slice, importer, service.service());
+                put(derived, ResourceType.ENDPOINT_SLICES, slice);
+            }
+            if (!service.headless()) {
+                put(derived, ResourceType.SERVICES, DerivedService.of(service));
+            }
+            var state =
+                    new ImportState(
+                            service,
+                            importer.serviceImport(service.service()),
+                            importer.allocatedService(service.service()),
+                            slices.unroutable());
+            importer.importVersion()
+                    .flatMap(version -> state.serviceImport(version, now))
+                    .ifPresent(object -> put(derived, ResourceType.SERVICE_IMPORTS, object));
         }
         return derived;
+    }
+
+    private static void addOwner(ObjectNode slice, Importer importer, ServiceRef service) {
+        Optional<Document> owner = importer.serviceImport(service);
+        Optional<String> version = importer.importVersion();
+        if (owner.isPresent() && version.isPresent()) {
+            slice.withArray("/metadata/ownerReferences")
+                    .addObject()
+                    .put("apiVersion", version.get())
+                    .put("kind", "ServiceImport")
+                    .put("name", service.name())
+                    .put("uid", owner.get().uid());
+        }
     }
 
     private void put(Map<ResourceKey, Document> derived, ResourceType type, ObjectNode object) {
         Document stamped = Marks.stamp(Document.owning(object), federation);
         derived.put(new ResourceKey(type, stamped.namespace(), stamped.name()), stamped);
-    }
-
-    private static ObjectNode service(Exported imported) {
-        ObjectNode object =
-                ImportNames.object(
-                        "v1",
-                        "Service",
-                        imported.service(),
-                        ImportNames.service(imported.service().name()));
-        ImportSpec.label(object, imported);
-        ObjectNode spec = object.withObject("/spec").put("type", "ClusterIP");
-        ImportSpec.affinity(spec, imported.resolution().sessionAffinitySeconds());
-        ArrayNode ports = spec.putArray("ports");
-        for (ServicePort port : imported.resolution().ports()) {
-            ObjectNode entry = ports.addObject();
-            String name = ImportNames.port(imported, port);
-            if (!name.isEmpty()) {
-                entry.put("name", name);
-            }
-            entry.put("protocol", port.protocol()).put("port", port.port());
-        }
-        return object;
-    }
-
-    /** One with a virtual address waits for it: without, names would be answered with nothing. */
-    private static Optional<ObjectNode> serviceImport(Importer importer, Exported service) {
-        List<String> addresses =
-                service.headless()
-                        ? List.of()
-                        : importer.addresses().getOrDefault(service.service(), List.of());
-        if (!service.headless() && addresses.isEmpty()) {
-            return Optional.empty();
-        }
-        return importer.importVersion()
-                .map(version -> {
-                    ObjectNode object =
-                            ImportNames.object(
-                                    version,
-                                    "ServiceImport",
-                                    service.service(),
-                                    service.service().name());
-                    ImportSpec.fill(object, service, addresses);
-                    return object;
-                });
     }
 }

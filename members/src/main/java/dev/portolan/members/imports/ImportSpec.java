@@ -4,15 +4,16 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.service.ExportedMetadata;
-import dev.portolan.model.service.ServicePort;
+import dev.portolan.model.service.TrafficSettings;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What a ServiceImport says of an exported service, in the federation and in each member. */
+/** The fields that a ServiceImport has both in the federation and in each member. */
 public final class ImportSpec {
     private ImportSpec() {}
 
@@ -27,25 +28,20 @@ public final class ImportSpec {
         ObjectNode spec =
                 root.withObject("/spec")
                         .put("type", service.headless() ? "Headless" : "ClusterSetIP");
-        ArrayNode ports = spec.putArray("ports");
-        for (ServicePort port : service.resolution().ports()) {
-            ObjectNode entry = ports.addObject();
-            if (!port.name().isEmpty()) {
-                entry.put("name", port.name());
-            }
-            entry.put("protocol", port.protocol()).put("port", port.port());
-        }
-        spec.remove("ips");
+        spec.set("ports", Json.array(service.resolution().ports()));
+        spec.remove(List.of("ips", "trafficDistribution"));
+        spec.setAll(Json.tree(service.resolution().traffic()));
         if (!ips.isEmpty()) {
-            ArrayNode addresses = spec.putArray("ips");
-            ips.forEach(addresses::add);
+            spec.set("ips", Json.array(ips));
+            spec.set(
+                    "ipFamilies", Json.array(ips.stream().map(TrafficSettings::familyOf).toList()));
         }
         affinity(spec, service.resolution().sessionAffinitySeconds());
         ArrayNode clusters = root.withObject("/status").putArray("clusters");
         service.clusters().forEach(cluster -> clusters.addObject().put("cluster", cluster.value()));
     }
 
-    /** What its exports want on everything that stands for the service as a whole. */
+    /** Adds the exported labels and annotations. */
     static void label(ObjectNode root, Exported service) {
         ExportedMetadata metadata = service.resolution().metadata();
         add(root, "/metadata/labels", metadata.labels());

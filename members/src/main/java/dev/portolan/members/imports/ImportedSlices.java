@@ -1,15 +1,17 @@
 package dev.portolan.members.imports;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.service.Endpoint;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServicePort;
+import dev.portolan.model.service.TrafficSettings;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,77 +19,134 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The EndpointSlices of one import in one member (KEP-1645, <i>Tracking Endpoints</i>): each with
- * the endpoints of a single exporter. Pods in the importer's pod network are reached directly, all
- * others through their cluster's gateway. Pure.
+ * The EndpointSlices of one import in one member (KEP-1645, <i>Tracking Endpoints</i>). A slice has
+ * endpoints of one exporter, and only the ports that this exporter backs. Pods in the importer's
+ * pod network are reached directly, all others through their cluster's gateway. Pure.
  */
 final class ImportedSlices {
-    /** The most endpoints that Kubernetes takes in one slice. */
-    private static final int MOST = 1_000;
+    /** The most endpoints that Kubernetes accepts in one slice. */
+    private static final int MAX_ENDPOINTS = 1_000;
 
+    private final Exported service;
     private final MemberCluster importer;
     private final Map<ClusterName, MemberCluster> members;
+    private final EndpointTopology topology;
 
-    ImportedSlices(MemberCluster importer, Map<ClusterName, MemberCluster> members) {
+    ImportedSlices(
+            Exported service, MemberCluster importer, Map<ClusterName, MemberCluster> members) {
+        this.service = service;
         this.importer = importer;
         this.members = members;
+        this.topology = new EndpointTopology(service, importer, members);
     }
 
-    /** What traffic is sent to, and the ports as they are there. */
-    private record Targets(List<Endpoint> endpoints, List<ServicePort> ports) {}
+    /** Returns the exporters that have neither a gateway nor the importer's pod network. */
+    List<ClusterName> unroutable() {
+        return service.exporters().stream()
+                .filter(exporter -> !isRoutable(exporter))
+                .map(MemberService.Spec::cluster)
+                .toList();
+    }
 
-    List<ObjectNode> of(Exported service) {
-        Set<ClusterName> open = ImportRoutes.open(importer, service.exporters(), members);
+    List<ObjectNode> build() {
+        List<ServicePort> ports = service.resolution().ports();
+        List<MemberService.Spec> exporters =
+                service.exporters().stream()
+                        .filter(this::isRoutable)
+                        .filter(exporter -> !service.resolution().lostEveryPort(exporter.ports()))
+                        .toList();
+        Set<ClusterName> preferred = ImportRoutes.open(importer, exporters, members);
+        // A drained or silent exporter keeps the ports that no better exporter has.
+        Map<ClusterName, List<ServicePort>> openPorts = new HashMap<>();
+        for (ServicePort port : ports) {
+            var backing =
+                    exporters.stream().filter(one -> backingPort(port, one).isPresent()).toList();
+            for (ClusterName open : ImportRoutes.open(importer, backing, members)) {
+                openPorts.computeIfAbsent(open, _ -> new ArrayList<>()).add(port);
+            }
+        }
         List<ObjectNode> slices = new ArrayList<>();
-        for (MemberService.Spec exporter : service.exporters()) {
-            Targets targets = targets(exporter);
-            boolean takesTraffic = open.contains(exporter.cluster());
-            for (String family : List.of("IPv4", "IPv6")) {
-                List<Endpoint> endpoints =
-                        targets.endpoints().stream()
-                                .filter(endpoint -> family.equals(family(endpoint)))
-                                .toList();
-                for (int from = 0; from < endpoints.size(); from += MOST) {
-                    List<Endpoint> part =
-                            endpoints.subList(from, Math.min(endpoints.size(), from + MOST));
-                    ObjectNode slice = slice(service, exporter.cluster(), family, from / MOST);
-                    part.forEach(endpoint -> endpoint(slice, endpoint, takesTraffic));
-                    ports(slice, service, exporter, targets.ports());
-                    slices.add(slice);
-                }
+        for (MemberService.Spec exporter : exporters) {
+            ClusterName source = exporter.cluster();
+            boolean open = preferred.contains(source) || openPorts.containsKey(source);
+            for (String family : service.resolution().traffic().ipFamilies()) {
+                slices.addAll(
+                        slices(exporter, family, openPorts.getOrDefault(source, ports), open));
             }
         }
         return slices;
     }
 
-    private Targets targets(MemberService.Spec exporter) {
+    private List<ObjectNode> slices(
+            MemberService.Spec exporter, String family, List<ServicePort> ports, boolean open) {
+        Map<List<ServicePort>, List<Endpoint>> byPorts = new LinkedHashMap<>();
+        for (Endpoint endpoint : targets(exporter)) {
+            if (TrafficSettings.familyOf(endpoint.address()).equals(family)) {
+                byPorts.computeIfAbsent(listeningPorts(exporter, endpoint), _ -> new ArrayList<>())
+                        .add(endpoint);
+            }
+        }
+        List<ObjectNode> slices = new ArrayList<>();
+        byPorts.forEach((listening, endpoints) -> {
+            for (int from = 0; from < endpoints.size(); from += MAX_ENDPOINTS) {
+                ObjectNode slice = emptySlice(exporter.cluster(), family, slices.size());
+                endpoints.stream()
+                        .skip(from)
+                        .limit(MAX_ENDPOINTS)
+                        .forEach(endpoint -> add(slice, exporter.cluster(), endpoint, open));
+                slice.set("ports", Json.array(slicePorts(ports, exporter, listening)));
+                slices.add(slice);
+            }
+        });
+        return slices;
+    }
+
+    private boolean isRoutable(MemberService.Spec exporter) {
+        return isDirect(exporter) || !exporter.gatewayAddresses().isEmpty();
+    }
+
+    private boolean isDirect(MemberService.Spec exporter) {
         MemberCluster member = members.get(exporter.cluster());
-        if (member != null && importer.sharesPodNetworkWith(member)) {
-            return new Targets(
-                    exporter.endpoints(),
-                    exporter.targetPorts().isEmpty() ? exporter.ports() : exporter.targetPorts());
+        return member != null && importer.sharesPodNetworkWith(member);
+    }
+
+    private List<Endpoint> targets(MemberService.Spec exporter) {
+        if (isDirect(exporter)) {
+            return exporter.endpoints();
         }
         boolean anyReady = exporter.readyEndpoints() > 0;
-        return new Targets(
-                exporter.gatewayAddresses().stream()
-                        .map(address -> new Endpoint(address, Optional.empty(), anyReady))
-                        .toList(),
-                exporter.ports());
+        return exporter.gatewayAddresses().stream()
+                .map(address -> new Endpoint(address, Optional.empty(), anyReady))
+                .toList();
     }
 
-    private static String family(Endpoint endpoint) {
-        return endpoint.address().contains(":") ? "IPv6" : "IPv4";
+    private List<ServicePort> listeningPorts(MemberService.Spec exporter, Endpoint endpoint) {
+        if (!isDirect(exporter) || exporter.targetPorts().isEmpty()) {
+            return exporter.ports();
+        }
+        return endpoint.ports().isEmpty() ? exporter.targetPorts() : endpoint.ports();
     }
 
-    private static ObjectNode slice(
-            Exported service, ClusterName source, String family, int number) {
-        String name = ImportNames.slice(service.service().name(), source);
-        if (family.equals("IPv6")) {
-            name += ".ipv6";
+    private List<ServicePort> slicePorts(
+            List<ServicePort> imported, MemberService.Spec exporter, List<ServicePort> listening) {
+        List<ServicePort> ports = new ArrayList<>();
+        for (ServicePort port : imported) {
+            backingPort(port, exporter)
+                    .flatMap(own -> own.namesakeIn(listening))
+                    .ifPresent(target -> ports.add(ImportNames.port(service, port, target.port())));
         }
-        if (number > 0) {
-            name += "." + (number + 1);
-        }
+        return ports;
+    }
+
+    private Optional<ServicePort> backingPort(ServicePort port, MemberService.Spec exporter) {
+        return service.resolution().backingPort(port, exporter.ports());
+    }
+
+    private ObjectNode emptySlice(ClusterName source, String family, int index) {
+        String name =
+                ImportNames.slice(service.service().name(), source)
+                        + (family.equals("IPv6") ? ".ipv6" : "")
+                        + (index > 0 ? "." + (index + 1) : "");
         ObjectNode slice =
                 ImportNames.object("discovery.k8s.io/v1", "EndpointSlice", service.service(), name);
         ObjectNode labels =
@@ -100,37 +159,11 @@ final class ImportedSlices {
         return slice.put("addressType", family);
     }
 
-    private static void endpoint(ObjectNode slice, Endpoint endpoint, boolean takesTraffic) {
+    private void add(ObjectNode slice, ClusterName source, Endpoint endpoint, boolean open) {
         ObjectNode entry = slice.withArray("/endpoints").addObject();
         entry.withArray("/addresses").add(endpoint.address());
         endpoint.hostname().ifPresent(hostname -> entry.put("hostname", hostname));
-        entry.withObject("/conditions").put("ready", endpoint.ready() && takesTraffic);
-    }
-
-    /** Named as the import's ports are: that is how a Service finds the ports of its endpoints. */
-    private static void ports(
-            ObjectNode slice,
-            Exported service,
-            MemberService.Spec exporter,
-            List<ServicePort> there) {
-        Map<ServicePort, ServicePort> byServed = new LinkedHashMap<>();
-        for (ServicePort port : there) {
-            exporter.ports().stream()
-                    .filter(own -> own.name().equals(port.name()))
-                    .findFirst()
-                    .flatMap(service.resolution()::served)
-                    .ifPresent(served ->
-                            byServed.merge(
-                                    served,
-                                    port,
-                                    (first, other) ->
-                                            other.name().equals(served.name()) ? other : first));
-        }
-        ArrayNode list = slice.putArray("ports");
-        byServed.forEach((served, port) ->
-                list.addObject()
-                        .put("name", ImportNames.port(service, served))
-                        .put("protocol", port.protocol())
-                        .put("port", port.port()));
+        entry.withObject("/conditions").put("ready", endpoint.ready() && open);
+        topology.describe(entry, source, endpoint);
     }
 }

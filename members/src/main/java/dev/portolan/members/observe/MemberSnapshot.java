@@ -1,5 +1,7 @@
 package dev.portolan.members.observe;
 
+import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.Marks;
 import dev.portolan.model.resource.Document;
@@ -47,11 +49,17 @@ public record MemberSnapshot(
                                     && !object.labels().containsKey(Marks.DERIVED);
                     if (Marks.isOurs(object, federation)
                             && !derivedHere
-                            && object.items("metadata", "ownerReferences").isEmpty()
+                            && object.items("metadata", "ownerReferences").stream()
+                                    .allMatch(MemberSnapshot::isServiceImport)
                             && !object.has("metadata", "deletionTimestamp")) {
                         carried.put(key, object);
                     }
                 }));
         return carried;
+    }
+
+    /** Imported EndpointSlices are ours although their ServiceImport owns them (KEP-1645). */
+    private static boolean isServiceImport(JsonNode owner) {
+        return owner.path("kind").asText().equals("ServiceImport");
     }
 }

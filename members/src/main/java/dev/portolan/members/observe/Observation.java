@@ -47,7 +47,8 @@ final class Observation {
                         input.apis(),
                         root -> isPlaced(input.intents(), carried, snapshot, root));
         Set<Namespace> namespaces = new HashSet<>();
-        snapshot.all(ResourceType.NAMESPACES)
+        snapshot.all(ResourceType.NAMESPACES).stream()
+                .filter(namespace -> !namespace.has("metadata", "deletionTimestamp"))
                 .forEach(namespace -> namespaces.add(Namespace.of(namespace.name())));
         return before.withObservation(
                 inventory,

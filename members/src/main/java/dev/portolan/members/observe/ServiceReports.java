@@ -5,15 +5,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.portolan.members.ExportTerms;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.Marks;
+import dev.portolan.members.imports.DerivedService;
 import dev.portolan.members.imports.ImportNames;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import dev.portolan.model.service.Endpoint;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServicePort;
+import dev.portolan.model.service.TrafficSettings;
 import dev.portolan.model.workload.ServiceRef;
 
 import java.time.Instant;
@@ -22,16 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The services of a member that the federation speaks of: exported, carried or imported there.
  * Pure.
  */
 final class ServiceReports {
-    private static final String SERVICE_NAME = "kubernetes.io/service-name";
-
-    /** What Kubernetes takes where a Service does not say. */
+    /** The default of {@code sessionAffinityConfig} in Kubernetes. */
     private static final int USUAL_AFFINITY_SECONDS = 10_800;
 
     private ServiceReports() {}
@@ -45,7 +43,7 @@ final class ServiceReports {
             Map<ServiceRef, ExportTerms> exports,
             Optional<Gateway> gateway,
             FederationUid federation) {
-        Map<ServiceRef, Behind> behind = behind(snapshot);
+        Map<ServiceRef, List<Document>> slices = ServiceEndpoints.slicesByService(snapshot);
         Map<ServiceRef, Document> ownExports = ownExports(snapshot);
         Map<ServiceRef, List<String>> imports = importIps(snapshot);
         Map<ServiceRef, MemberService> reports = new TreeMap<>();
@@ -65,7 +63,7 @@ final class ServiceReports {
                         report(
                                 member,
                                 service,
-                                behind.getOrDefault(ref, Behind.NOTHING),
+                                ServiceEndpoints.of(slices.getOrDefault(ref, List.of())),
                                 imports.getOrDefault(ref, List.of()),
                                 gateway,
                                 terms,
@@ -80,7 +78,7 @@ final class ServiceReports {
     private static MemberService report(
             ClusterName member,
             Document service,
-            Behind behind,
+            ServiceEndpoints behind,
             List<String> importIps,
             Optional<Gateway> gateway,
             ExportTerms terms,
@@ -95,7 +93,7 @@ final class ServiceReports {
                         member,
                         headless,
                         ports(service),
-                        headless ? List.of() : clusterIps(service),
+                        headless ? List.of() : DerivedService.clusterIps(service),
                         importIps,
                         gatewayAddresses(service, gateway),
                         behind.endpoints(),
@@ -106,7 +104,9 @@ final class ServiceReports {
                         exportedAt,
                         Optional.empty(),
                         terms.drains(member),
-                        terms.metadata()));
+                        terms.metadata(),
+                        service.read(TrafficSettings.class, "spec"),
+                        service.text("spec", "type").equals("ExternalName")));
     }
 
     private static MemberService importOnly(ClusterName member, ServiceRef ref, List<String> ips) {
@@ -147,18 +147,12 @@ final class ServiceReports {
         return service.items("spec", "ports").stream().map(ServiceReports::port).toList();
     }
 
-    private static ServicePort port(JsonNode port) {
+    static ServicePort port(JsonNode port) {
         return new ServicePort(
                 port.path("name").asText(""),
                 port.path("protocol").asText("TCP"),
-                port.path("port").asInt());
-    }
-
-    static List<String> clusterIps(Document service) {
-        List<String> all =
-                service.items("spec", "clusterIPs").stream().map(JsonNode::asText).toList();
-        String only = service.text("spec", "clusterIP");
-        return !all.isEmpty() || only.isEmpty() ? all : List.of(only);
+                port.path("port").asInt(),
+                port.path("appProtocol").asText(""));
     }
 
     /** An ExternalName is another's name, and is not reached through this member. */
@@ -175,57 +169,6 @@ final class ServiceReports {
         return balanced.isEmpty() ? gateway.map(Gateway::address).stream().toList() : balanced;
     }
 
-    /**
-     * What stands behind a service.
-     *
-     * @param ports by the names of the service's ports; where the slices differ, the lower number
-     */
-    private record Behind(List<Endpoint> endpoints, List<ServicePort> ports) {
-        static final Behind NOTHING = new Behind(List.of(), List.of());
-    }
-
-    private static ServicePort lower(ServicePort one, ServicePort other) {
-        return one.port() <= other.port() ? one : other;
-    }
-
-    private static Map<ServiceRef, Behind> behind(MemberSnapshot snapshot) {
-        Map<ServiceRef, Map<String, Endpoint>> byService = new HashMap<>();
-        Map<ServiceRef, Map<String, ServicePort>> ports = new HashMap<>();
-        for (Document slice : snapshot.all(ResourceType.ENDPOINT_SLICES)) {
-            String service = slice.labels().getOrDefault(SERVICE_NAME, "");
-            if (service.isEmpty() || slice.labels().containsKey(Marks.DERIVED)) {
-                continue;
-            }
-            ServiceRef ref = new ServiceRef(slice.namespace(), service);
-            var byName = ports.computeIfAbsent(ref, _ -> new TreeMap<>());
-            slice.items("ports").stream()
-                    .map(ServiceReports::port)
-                    .forEach(port -> byName.merge(port.name(), port, ServiceReports::lower));
-            var byAddress = byService.computeIfAbsent(ref, _ -> new TreeMap<>());
-            for (JsonNode endpoint : slice.items("endpoints")) {
-                boolean ready = endpoint.path("conditions").path("ready").asBoolean(true);
-                Optional<String> hostname =
-                        Optional.ofNullable(
-                                endpoint.path("hostname").isTextual()
-                                        ? endpoint.path("hostname").asText()
-                                        : null);
-                endpoint.path("addresses")
-                        .forEach(address ->
-                                byAddress.put(
-                                        address.asText(),
-                                        new Endpoint(address.asText(), hostname, ready)));
-            }
-        }
-        Map<ServiceRef, Behind> sorted = new HashMap<>();
-        byService.forEach((service, byAddress) ->
-                sorted.put(
-                        service,
-                        new Behind(
-                                List.copyOf(byAddress.values()),
-                                List.copyOf(ports.getOrDefault(service, Map.of()).values()))));
-        return sorted;
-    }
-
     private static Map<ServiceRef, List<String>> importIps(MemberSnapshot snapshot) {
         Map<ServiceRef, List<String>> ips = new HashMap<>();
         for (Document service : snapshot.all(ResourceType.SERVICES)) {
@@ -233,7 +176,7 @@ final class ServiceReports {
             if (service.labels().containsKey(Marks.DERIVED) && !imported.isEmpty()) {
                 ips.put(
                         new ServiceRef(service.namespace(), imported),
-                        List.copyOf(new TreeSet<>(clusterIps(service))));
+                        DerivedService.importIps(service));
             }
         }
         return ips;

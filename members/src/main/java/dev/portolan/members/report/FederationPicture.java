@@ -37,7 +37,7 @@ import java.util.function.Function;
  * about one revision. Immutable.
  *
  * @param exports the federation's exports, each with its answer annotation or an empty string
- * @param reportedServices the names of all services that members report
+ * @param externalNames the services that are of type ExternalName in a member
  * @param exported what there is to import
  */
 public record FederationPicture(
@@ -48,7 +48,7 @@ public record FederationPicture(
         List<StoredObject> exportObjects,
         List<StoredObject> importObjects,
         List<StoredObject> serviceObjects,
-        Set<ServiceRef> reportedServices,
+        Set<ServiceRef> externalNames,
         List<Exported> exported) {
     private static final Logger LOG = LoggerFactory.getLogger(FederationPicture.class);
 
@@ -89,11 +89,14 @@ public record FederationPicture(
         }
         List<StoredObject> serviceObjects = all(store, ResourceType.MEMBER_SERVICES);
         List<Exported.Reported> services = new ArrayList<>();
-        Set<ServiceRef> reported = new HashSet<>();
+        Set<ServiceRef> externalNames = new HashSet<>();
         for (StoredObject object : serviceObjects) {
             for (MemberService service : parsed(object, MemberService::read)) {
                 services.add(new Exported.Reported(object.created(), service));
-                reported.add(new ServiceRef(service.namespace(), service.spec().service()));
+                if (service.spec().externalName()) {
+                    externalNames.add(
+                            new ServiceRef(service.namespace(), service.spec().service()));
+                }
             }
         }
         Intents intents =
@@ -109,7 +112,7 @@ public record FederationPicture(
                 exportObjects,
                 all(store, ResourceType.SERVICE_IMPORTS),
                 serviceObjects,
-                reported,
+                externalNames,
                 Exported.of(exportedSince, services));
     }
 

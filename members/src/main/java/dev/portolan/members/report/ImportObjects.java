@@ -3,7 +3,9 @@ package dev.portolan.members.report;
 import dev.portolan.members.imports.ExportConditions;
 import dev.portolan.members.imports.Exported;
 import dev.portolan.members.imports.ImportSpec;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
@@ -25,25 +27,27 @@ final class ImportObjects {
     private ImportObjects() {}
 
     /**
-     * @param reported the names of all services that members report, whether or not they can be
-     *     exported
+     * @param externalNames the services that are of type ExternalName in a member
      */
     static List<Write> writes(
             List<StoredObject> exports,
             List<StoredObject> imports,
             List<Exported> exported,
-            Set<ServiceRef> reported,
+            Set<ServiceRef> externalNames,
             Instant now) {
         Map<ServiceRef, Exported> byRef = new HashMap<>();
         exported.forEach(service -> byRef.put(service.service(), service));
         Map<ServiceRef, StoredObject> known = new HashMap<>();
         imports.forEach(object -> known.put(ref(object.key()), object));
         List<Write> writes = new ArrayList<>();
-        Map<ServiceRef, StoredObject> exportsByRef = new HashMap<>();
         for (StoredObject export : exports) {
             ServiceRef ref = ref(export.key());
-            exportsByRef.put(ref, export);
-            var place = new ExportConditions.Place(Optional.empty(), reported.contains(ref));
+            var place =
+                    new ExportConditions.Place(
+                            Optional.empty(),
+                            externalNames.contains(ref)
+                                    ? ExportConditions.ServiceState.EXTERNAL_NAME
+                                    : ExportConditions.ServiceState.MISSING);
             ExportConditions.next(export.content(), place, Optional.ofNullable(byRef.get(ref)), now)
                     .ifPresent(changed ->
                             writes.add(Write.update(export.key(), changed, export.revision())));
@@ -52,9 +56,7 @@ final class ImportObjects {
                 write(service, Optional.ofNullable(known.get(service.service())), now)
                         .ifPresent(writes::add));
         known.forEach((ref, object) -> {
-            // While an export is there its import stays, with no clusters if need be: clients keep
-            // their address.
-            if (!exportsByRef.containsKey(ref) && !byRef.containsKey(ref)) {
+            if (!byRef.containsKey(ref)) {
                 writes.add(Write.delete(object.key(), object.revision()));
             }
         });
@@ -76,6 +78,16 @@ final class ImportObjects {
                 start.edit(root -> {
                     root.withObject("/metadata").remove(List.of("labels", "annotations"));
                     ImportSpec.fill(root, service, List.of());
+                    var ready =
+                            Condition.of(
+                                    "Ready",
+                                    true,
+                                    "Ready",
+                                    "the service is exported",
+                                    start.createdAt().orElse(service.since()));
+                    root.withObject("/status")
+                            .put("endpointSliceObjects", "Absent")
+                            .set("conditions", Json.array(List.of(ready)));
                 });
         if (before.isEmpty()) {
             return Optional.of(Write.create(key, after));

@@ -66,7 +66,7 @@ final class ReportPlanner {
                 picture.exportObjects(),
                 picture.importObjects(),
                 picture.exported(),
-                picture.reportedServices(),
+                picture.externalNames(),
                 now);
     }
 

@@ -19,7 +19,8 @@ class ExportConditionsTest {
     private static final Document EXPORT =
             json("{'metadata': {'namespace': 'shop', 'name': 'web'}}");
     private static final ExportConditions.Place EVERYWHERE =
-            new ExportConditions.Place(Optional.empty(), true);
+            new ExportConditions.Place(
+                    Optional.empty(), ExportConditions.ServiceState.EXTERNAL_NAME);
 
     private final ExportFixture fleet = new ExportFixture();
 
@@ -38,7 +39,10 @@ class ExportConditionsTest {
 
     @Test
     void anExportWithoutAServiceIsInvalid() {
-        assertThat(conditions(new ExportConditions.Place(Optional.empty(), false)))
+        assertThat(
+                        conditions(
+                                new ExportConditions.Place(
+                                        Optional.empty(), ExportConditions.ServiceState.MISSING)))
                 .startsWith(
                         "Valid=False NoService: no member has a Service of this name",
                         "Ready=False Pending: there is nothing to export yet");
@@ -87,11 +91,46 @@ class ExportConditionsTest {
                                 + " label portolan.dev/derived=import, label tier=not a value",
                         "Conflict=True LabelsConflict: the exported labels are"
                                 + " {example.org/tier=tin} in dublin but {example.org/tier=gold} in"
-                                + " the older export of lon, which the imports get");
+                                + " the older export of lon, which is served");
+    }
+
+    @Test
+    void anExportThatTheFederationHasNotStoredYetIsValidAndPending() {
+        assertThat(conditions(in("lon", true)))
+                .startsWith(
+                        "Valid=True Valid: there is a Service to export",
+                        "Ready=False Pending: there is nothing to export yet");
+    }
+
+    @Test
+    void routingFieldsConflictWithTheirOwnReasons() {
+        fleet.serves("lon", 1).routed("Local", "PreferClose", "IPv4", "IPv6").serves("dublin", 1);
+
+        assertThat(conditions(EVERYWHERE).getLast())
+                .contains(
+                        "InternalTrafficPolicyConflict,TrafficDistributionConflict,IPFamilyConflict");
+    }
+
+    @Test
+    void conditionsFollowTheGenerationOfTheExport() {
+        fleet.serves("lon", 1);
+        Document edited =
+                next(EXPORT, EVERYWHERE)
+                        .orElseThrow()
+                        .edit(root -> root.withObject("/metadata").put("generation", 2));
+
+        Document written = next(edited, EVERYWHERE).orElseThrow();
+        assertThat(written.node().findValuesAsText("observedGeneration"))
+                .containsExactly("2", "2", "2");
+        assertThat(next(written, EVERYWHERE)).isEmpty();
     }
 
     private static ExportConditions.Place in(String member, boolean hasService) {
-        return new ExportConditions.Place(Optional.of(new ClusterName(member)), hasService);
+        return new ExportConditions.Place(
+                Optional.of(new ClusterName(member)),
+                hasService
+                        ? ExportConditions.ServiceState.EXPORTABLE
+                        : ExportConditions.ServiceState.MISSING);
     }
 
     private Optional<Document> next(Document export, ExportConditions.Place place) {

@@ -9,6 +9,7 @@ import dev.portolan.model.service.Endpoint;
 import dev.portolan.model.service.ExportedMetadata;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.service.ServicePort;
+import dev.portolan.model.service.TrafficSettings;
 import dev.portolan.model.workload.ServiceRef;
 
 import java.time.Instant;
@@ -27,6 +28,8 @@ final class ExportFixture {
     private final List<Exported.Reported> services = new ArrayList<>();
     private final Map<ClusterName, MemberCluster> members = new TreeMap<>();
     private ExportedMetadata metadata = ExportedMetadata.NONE;
+    private TrafficSettings traffic = TrafficSettings.DEFAULT;
+    private boolean gateways = true;
 
     /**
      * A member, Ready unless its status says otherwise.
@@ -83,7 +86,10 @@ final class ExportFixture {
                                 new Endpoint(
                                         "10." + cluster.length() + "." + i / 250 + "." + i % 250,
                                         headless ? Optional.of("web-" + i) : Optional.empty(),
-                                        true))
+                                        true,
+                                        "node-" + i,
+                                        "zone-a",
+                                        List.of()))
                         .toList();
         var spec =
                 new MemberService.Spec(
@@ -93,7 +99,7 @@ final class ExportFixture {
                         List.of(ports),
                         headless ? List.of() : List.of("10.40.0.1"),
                         List.of(),
-                        List.of("192.0.2." + cluster.length()),
+                        gateways ? List.of("192.0.2." + cluster.length()) : List.of(),
                         endpoints,
                         "",
                         Map.of(),
@@ -106,11 +112,25 @@ final class ExportFixture {
                         Optional.empty(),
                         Optional.empty(),
                         false,
-                        metadata);
+                        metadata,
+                        traffic,
+                        false);
         services.add(
                 new Exported.Reported(
                         new Revision(services.size() + 1),
                         new MemberService(WEB.namespace(), spec)));
+        return this;
+    }
+
+    /** Sets the routing fields of the exporters that are added next. */
+    ExportFixture routed(String policy, String distribution, String... families) {
+        traffic = new TrafficSettings(List.of(families), policy, distribution);
+        return this;
+    }
+
+    /** Takes the gateway from the exporters that are added next. */
+    ExportFixture withoutGateways() {
+        gateways = false;
         return this;
     }
 

@@ -6,15 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.members.Objects;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.ServicePort;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +32,12 @@ class ImportPlannerTest {
 
     private final ImportPlanner planner = new ImportPlanner(FEDERATION);
     private final ExportFixture fleet = new ExportFixture();
+    private final Map<ResourceKey, Document> present = new HashMap<>();
+
+    @BeforeEach
+    void allocateAnAddress() {
+        allocate("'10.40.0.9'");
+    }
 
     @Test
     void anImportingMemberGetsAServiceAnImportAndASliceForEveryExporter() {
@@ -38,10 +50,15 @@ class ImportPlannerTest {
                 .isEqualTo("[{\"name\":\"http\",\"protocol\":\"TCP\",\"port\":80}]");
 
         Document imported = find(ResourceType.SERVICE_IMPORTS, "web");
-        assertThat(imported.at("spec").toString())
+        assertThat(imported.at("spec"))
                 .isEqualTo(
-                        "{\"type\":\"ClusterSetIP\",\"ports\":[{\"name\":\"http\",\"protocol\":\"TCP\",\"port\":80}],"
-                            + "\"ips\":[\"10.40.0.9\"],\"sessionAffinity\":\"None\"}");
+                        Objects.json(
+                                        """
+                                        {'type': 'ClusterSetIP', 'ports': [{'name': 'http', 'protocol': 'TCP', 'port': 80}],
+                                         'ips': ['10.40.0.9'], 'ipFamilies': ['IPv4'], 'sessionAffinity': 'None',
+                                         'internalTrafficPolicy': 'Cluster'}
+                                        """)
+                                .node());
         assertThat(imported.at("status", "clusters").toString())
                 .isEqualTo("[{\"cluster\":\"dublin\"},{\"cluster\":\"lon\"}]");
 
@@ -139,14 +156,13 @@ class ImportPlannerTest {
         assertThat(derived(MCS, Map.of()))
                 .containsKey(key(ResourceType.SERVICES, "portolan-import-web"))
                 .doesNotContainKey(imported);
-        assertThat(derived(Set.of(), Map.of(ExportFixture.WEB, List.of("10.40.0.9"))))
-                .doesNotContainKey(imported);
+        assertThat(derived(Set.of(), present)).doesNotContainKey(imported);
         assertThat(
                         derived(
                                         Set.of(
                                                 "multicluster.x-k8s.io/v1alpha1/ServiceImport",
                                                 "multicluster.x-k8s.io/v1beta1/ServiceImport"),
-                                        Map.of(ExportFixture.WEB, List.of("10.40.0.9")))
+                                        present)
                                 .get(imported)
                                 .apiVersion())
                 .isEqualTo("multicluster.x-k8s.io/v1beta1");
@@ -157,7 +173,13 @@ class ImportPlannerTest {
         fleet.member("lon").serves("lon", 1);
         var importer = new ImportPlanner.Importer(fleet.member(LON), Set.of(), MCS, Map.of());
 
-        assertThat(planner.derivedFor(importer, fleet.exported(), fleet.members())).isEmpty();
+        assertThat(
+                        planner.derivedFor(
+                                importer,
+                                fleet.exported(),
+                                fleet.members(),
+                                Instant.EPOCH.plusSeconds(60)))
+                .isEmpty();
     }
 
     @Test
@@ -168,17 +190,138 @@ class ImportPlannerTest {
                 .isNotEqualTo(ImportNames.service("a".repeat(62)));
     }
 
+    @Test
+    void anExporterGetsNoTrafficOnAPortThatItLost() {
+        var lost = new ServicePort("http", "TCP", 81);
+        fleet.member("lon")
+                .member("dublin")
+                .member("tokyo")
+                .serves("lon", 1)
+                .serves(
+                        "dublin",
+                        1,
+                        false,
+                        Optional.empty(),
+                        lost,
+                        new ServicePort("admin", "TCP", 90))
+                .serves("tokyo", 1, false, Optional.empty(), lost);
+
+        assertThat(names(slice("dublin").items("ports"))).containsExactly("admin");
+        assertThat(derived())
+                .doesNotContainKey(key(ResourceType.ENDPOINT_SLICES, "portolan-import-web.tokyo"));
+    }
+
+    @Test
+    void aSilentExporterKeepsThePortThatOnlyItHas() {
+        fleet.member("lon")
+                .member("dublin", "", "'conditions': []")
+                .serves("lon", 1)
+                .serves(
+                        "dublin",
+                        1,
+                        false,
+                        Optional.empty(),
+                        ExportFixture.HTTP,
+                        new ServicePort("admin", "TCP", 90));
+
+        assertThat(names(slice("dublin").items("ports"))).containsExactly("admin");
+        assertThat(slice("dublin").node().findValuesAsText("ready")).containsExactly("true");
+    }
+
+    @Test
+    void nodesAndZonesOfTheSameNameElsewhereAreNotClose() {
+        fleet.member("lon", "'podNetwork': 'blue', 'region': 'uk'", "")
+                .member("leeds", "'podNetwork': 'blue', 'region': 'uk'", "")
+                .member("dublin", "'podNetwork': 'blue', 'region': 'ie'", "")
+                .routed("Local", "PreferSameNode")
+                .serves("lon", 1)
+                .serves("leeds", 1)
+                .serves("dublin", 1);
+
+        assertThat(slice("lon").node().findValuesAsText("nodeName")).containsExactly("node-0");
+        assertThat(slice("leeds").node().findValuesAsText("nodeName")).isEmpty();
+        assertThat(hints("lon")).containsExactly("zone-a", "node-0");
+        assertThat(hints("leeds")).containsExactly("zone-a", "remote.portolan.dev");
+        assertThat(hints("dublin")).containsOnly("remote.portolan.dev");
+    }
+
+    @Test
+    void addressesFollowTheExportedFamiliesInTheirOrder() {
+        fleet.member("lon").routed("", "", "IPv6", "IPv4").serves("lon", 1);
+        assertThat(importField("ipFamilies")).containsExactly("IPv4");
+
+        allocate("'10.40.0.9', 'fd00::9'");
+        assertThat(importField("ips")).containsExactly("fd00::9", "10.40.0.9");
+        assertThat(importField("ipFamilies")).containsExactly("IPv6", "IPv4");
+    }
+
+    @Test
+    void anImportOfAFamilyThatTheMemberLacksIsNotReady() {
+        fleet.member("lon").routed("", "", "IPv6").serves("dublin", 1);
+
+        assertThat(importField("ips")).isEmpty();
+        assertThat(ready().reason()).isEqualTo("IPFamilyNotSupported");
+    }
+
+    @Test
+    void anImportNamesTheExportersThatItCannotReach() {
+        fleet.member("lon").member("dublin").withoutGateways().serves("dublin", 1);
+        assertThat(ready().reason()).isEqualTo("NoRoute");
+
+        fleet.serves("lon", 1);
+        assertThat(ready().isTrue()).isTrue();
+        assertThat(ready().message()).contains("[dublin]", "podNetwork");
+    }
+
+    @Test
+    void anExistingImportOwnsItsSlicesAndOutlivesItsAddress() {
+        fleet.member("lon").serves("lon", 1);
+        Document first = find(ResourceType.SERVICE_IMPORTS, "web");
+        present.put(
+                key(ResourceType.SERVICE_IMPORTS, "web"),
+                first.edit(root -> root.withObject("/metadata").put("uid", "u1")));
+
+        assertThat(find(ResourceType.SERVICE_IMPORTS, "web")).isEqualTo(first);
+        assertThat(slice("lon").at("metadata", "ownerReferences").findValuesAsText("uid"))
+                .containsExactly("u1");
+        allocate("");
+        assertThat(ready().reason()).isEqualTo("Pending");
+    }
+
+    private void allocate(String clusterIps) {
+        present.put(
+                key(ResourceType.SERVICES, "portolan-import-web"),
+                Objects.json("{'spec': {'clusterIPs': [" + clusterIps + "]}}"));
+    }
+
+    private List<String> hints(String source) {
+        return slice(source).at("endpoints").findValuesAsText("name");
+    }
+
+    private List<String> importField(String name) {
+        return find(ResourceType.SERVICE_IMPORTS, "web").items("spec", name).stream()
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    private Condition ready() {
+        return Json.read(
+                find(ResourceType.SERVICE_IMPORTS, "web").items("status", "conditions").getFirst(),
+                Condition.class);
+    }
+
     private Map<ResourceKey, Document> derived() {
-        return derived(MCS, Map.of(ExportFixture.WEB, List.of("10.40.0.9")));
+        return derived(MCS, present);
     }
 
     private Map<ResourceKey, Document> derived(
-            Set<String> apis, Map<dev.portolan.model.workload.ServiceRef, List<String>> addresses) {
+            Set<String> apis, Map<ResourceKey, Document> objects) {
         return planner.derivedFor(
                 new ImportPlanner.Importer(
-                        fleet.member(LON), Set.of(Namespace.of("shop")), apis, addresses),
+                        fleet.member(LON), Set.of(Namespace.of("shop")), apis, objects),
                 fleet.exported(),
-                fleet.members());
+                fleet.members(),
+                Instant.EPOCH.plusSeconds(60));
     }
 
     private Document find(ResourceType type, String name) {

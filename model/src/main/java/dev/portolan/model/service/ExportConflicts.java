@@ -6,25 +6,23 @@ import dev.portolan.model.resource.Revision;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Makes one service of what several members export under one name: the oldest export decides its
- * type, its session affinity, what its imports are labelled with and, port by port, its ports;
- * newer ones that say otherwise are in conflict (KEP-1645, <i>Constraints and Conflict
- * Resolution</i>). Pure.
+ * Merges the exports of one name into one service. The ports are the union of all exports; for
+ * everything else, and for ports that clash, the oldest export wins. Every difference is reported
+ * as a conflict (KEP-1645, <i>Constraints and Conflict Resolution</i>). Pure.
  */
 public final class ExportConflicts {
     private ExportConflicts() {}
 
     /**
-     * What one member exports.
+     * One member's export.
      *
      * @param since when the export was made: its age
      * @param seen the revision at which the federation first saw the service there, for exports of
@@ -67,6 +65,9 @@ public final class ExportConflicts {
         PORTS("PortConflict"),
         SESSION_AFFINITY("SessionAffinityConflict"),
         SESSION_AFFINITY_CONFIG("SessionAffinityConfigConflict"),
+        INTERNAL_TRAFFIC_POLICY("InternalTrafficPolicyConflict"),
+        TRAFFIC_DISTRIBUTION("TrafficDistributionConflict"),
+        IP_FAMILIES("IPFamilyConflict"),
         LABELS("LabelsConflict"),
         ANNOTATIONS("AnnotationsConflict");
 
@@ -92,7 +93,7 @@ public final class ExportConflicts {
     public record Conflict(ClusterName cluster, ClusterName oldest, Field field, String message) {}
 
     /**
-     * What is served, and who is in conflict with it.
+     * The merged service, and the conflicts between its exports.
      *
      * @param sessionAffinitySeconds for how long a client stays at one endpoint; empty where it
      *     does not
@@ -103,6 +104,7 @@ public final class ExportConflicts {
             List<ServicePort> ports,
             Optional<Integer> sessionAffinitySeconds,
             ExportedMetadata metadata,
+            TrafficSettings traffic,
             List<Conflict> conflicts) {
         public Resolution {
             ports = List.copyOf(ports);
@@ -115,12 +117,27 @@ public final class ExportConflicts {
                     .anyMatch(c -> c.field() == Field.TYPE && c.cluster().equals(cluster));
         }
 
-        /** The port that an exporter's port is served as. */
-        public Optional<ServicePort> served(ServicePort port) {
-            return ports.stream()
-                    .filter(one -> one.name().equals(port.name()))
-                    .findFirst()
-                    .or(() -> ports.stream().filter(one -> sameNumber(one, port)).findFirst());
+        /**
+         * Returns the port of an exporter that takes the traffic for a port of the import. It has
+         * the same number and protocol. Its name may differ, unless either name stands for another
+         * port on the other side.
+         *
+         * @param exported all ports of the exporter's Service
+         */
+        public Optional<ServicePort> backingPort(ServicePort imported, List<ServicePort> exported) {
+            return imported.namesakeIn(exported)
+                    .or(() ->
+                            exported.stream()
+                                    .filter(imported::hasNumberOf)
+                                    .filter(port -> port.namesakeIn(ports).isEmpty())
+                                    .findFirst())
+                    .filter(imported::hasNumberOf);
+        }
+
+        /** Returns true if an exporter has ports, but none of them backs a port of the import. */
+        public boolean lostEveryPort(List<ServicePort> exported) {
+            return !exported.isEmpty()
+                    && ports.stream().allMatch(port -> backingPort(port, exported).isEmpty());
         }
     }
 
@@ -141,71 +158,89 @@ public final class ExportConflicts {
         Export oldest = byAge.getFirst();
         boolean headless = oldest.spec().headless();
         List<Conflict> conflicts = new ArrayList<>();
-        Map<String, Owned> ports = new LinkedHashMap<>();
+        List<ServicePort> ports = new ArrayList<>();
         for (Export export : byAge) {
             if (export.spec().headless() == headless) {
-                mergePorts(export, ports, conflicts);
-                affinityConflict(export, oldest).ifPresent(conflicts::add);
-                metadataConflict(export, oldest, Field.LABELS, ExportedMetadata::labels)
-                        .ifPresent(conflicts::add);
-                metadataConflict(export, oldest, Field.ANNOTATIONS, ExportedMetadata::annotations)
-                        .ifPresent(conflicts::add);
+                mergePorts(export, ports);
+                conflicts.addAll(differences(export, oldest));
             } else {
                 conflicts.add(typeConflict(export, oldest));
             }
         }
         return new Resolution(
                 headless,
-                ports.values().stream().map(Owned::port).toList(),
-                headless ? Optional.empty() : oldest.spec().sessionAffinitySeconds(),
+                ports,
+                affinitySeconds(oldest.spec()),
                 oldest.spec().exportedMetadata(),
+                oldest.spec().traffic(),
                 conflicts);
     }
 
-    private record Owned(ServicePort port, ClusterName owner) {}
-
-    /** Neither a name nor a number may stand twice: the Service would be refused. */
-    private static void mergePorts(
-            Export export, Map<String, Owned> ports, List<Conflict> conflicts) {
+    /** Kubernetes rejects a Service in which a port's name or number occurs twice. */
+    private static void mergePorts(Export export, List<ServicePort> merged) {
         for (ServicePort port : export.spec().ports()) {
-            Optional<Owned> older =
-                    Optional.ofNullable(ports.get(port.name()))
-                            .or(() ->
-                                    ports.values().stream()
-                                            .filter(owned -> sameNumber(owned.port(), port))
-                                            .findFirst());
-            if (older.isEmpty()) {
-                ports.put(port.name(), new Owned(port, export.cluster()));
-            } else if (!older.get().port().equals(port)) {
-                conflicts.add(portConflict(export.cluster(), port, older.get()));
+            if (port.namesakeIn(merged).isEmpty() && merged.stream().noneMatch(port::hasNumberOf)) {
+                merged.add(port);
             }
         }
     }
 
-    private static boolean sameNumber(ServicePort one, ServicePort other) {
-        return one.port() == other.port() && one.protocol().equals(other.protocol());
+    /** A property on which exports must agree, with its label and value for messages. */
+    private record Property(
+            Field field, String label, Function<MemberService.Spec, Object> value) {}
+
+    private static List<Conflict> differences(Export export, Export oldest) {
+        boolean bothSticky =
+                affinitySeconds(export.spec()).isPresent()
+                        && affinitySeconds(oldest.spec()).isPresent();
+        return Stream.of(
+                        new Property(Field.PORTS, "the ports are", ExportConflicts::ports),
+                        new Property(
+                                bothSticky ? Field.SESSION_AFFINITY_CONFIG : Field.SESSION_AFFINITY,
+                                "the session affinity is",
+                                ExportConflicts::affinity),
+                        new Property(
+                                Field.INTERNAL_TRAFFIC_POLICY,
+                                "the internal traffic policy is",
+                                spec -> spec.traffic().internalTrafficPolicy()),
+                        new Property(
+                                Field.TRAFFIC_DISTRIBUTION,
+                                "the traffic distribution is",
+                                spec -> quoted(spec.traffic().trafficDistribution())),
+                        new Property(
+                                Field.IP_FAMILIES,
+                                "the IP families are",
+                                spec -> new TreeSet<>(spec.traffic().ipFamilies())),
+                        new Property(
+                                Field.LABELS,
+                                "the exported labels are",
+                                spec -> new TreeMap<>(spec.exportedMetadata().labels())),
+                        new Property(
+                                Field.ANNOTATIONS,
+                                "the exported annotations are",
+                                spec -> new TreeMap<>(spec.exportedMetadata().annotations())))
+                .flatMap(property -> difference(property, export, oldest).stream())
+                .toList();
     }
 
-    private static Conflict portConflict(ClusterName cluster, ServicePort port, Owned older) {
-        boolean sameName = older.port().name().equals(port.name());
-        String what = sameName ? quoted(port.name()) : text(port);
-        String here = sameName ? text(port) : quoted(port.name());
-        String there = sameName ? text(older.port()) : quoted(older.port().name());
-        return new Conflict(
-                cluster,
-                older.owner(),
-                Field.PORTS,
-                "port "
-                        + what
-                        + " is "
-                        + here
-                        + " in "
-                        + cluster
-                        + " but "
-                        + there
-                        + " in the older export of "
-                        + older.owner()
-                        + ", which is served");
+    private static Optional<Conflict> difference(Property property, Export export, Export oldest) {
+        Object newer = property.value().apply(export.spec());
+        Object older = property.value().apply(oldest.spec());
+        if (newer.equals(older)) {
+            return Optional.empty();
+        }
+        String outcome = property.field() == Field.PORTS ? "wins where they clash" : "is served";
+        String message =
+                "%s %s in %s but %s in the older export of %s, which %s"
+                        .formatted(
+                                property.label(),
+                                newer,
+                                export.cluster(),
+                                older,
+                                oldest.cluster(),
+                                outcome);
+        return Optional.of(
+                new Conflict(export.cluster(), oldest.cluster(), property.field(), message));
     }
 
     private static Conflict typeConflict(Export export, Export oldest) {
@@ -226,61 +261,15 @@ public final class ExportConflicts {
                         + " are left out");
     }
 
-    /** Headless services have no address at which a client could stay. */
-    private static Optional<Conflict> affinityConflict(Export export, Export oldest) {
-        Optional<Integer> here = export.spec().sessionAffinitySeconds();
-        Optional<Integer> served = oldest.spec().sessionAffinitySeconds();
-        if (oldest.spec().headless() || here.equals(served)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new Conflict(
-                        export.cluster(),
-                        oldest.cluster(),
-                        here.isPresent() && served.isPresent()
-                                ? Field.SESSION_AFFINITY_CONFIG
-                                : Field.SESSION_AFFINITY,
-                        "the session affinity is "
-                                + affinity(here)
-                                + " in "
-                                + export.cluster()
-                                + " but "
-                                + affinity(served)
-                                + " in the older export of "
-                                + oldest.cluster()
-                                + ", which is served"));
+    /** Session affinity needs a virtual address, so it does not apply to a headless service. */
+    private static Optional<Integer> affinitySeconds(MemberService.Spec spec) {
+        return spec.headless() ? Optional.empty() : spec.sessionAffinitySeconds();
     }
 
-    private static Optional<Conflict> metadataConflict(
-            Export export,
-            Export oldest,
-            Field field,
-            Function<ExportedMetadata, Map<String, String>> part) {
-        Map<String, String> here = part.apply(export.spec().exportedMetadata());
-        Map<String, String> served = part.apply(oldest.spec().exportedMetadata());
-        if (here.equals(served)) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new Conflict(
-                        export.cluster(),
-                        oldest.cluster(),
-                        field,
-                        "the exported "
-                                + field.name().toLowerCase(Locale.ROOT)
-                                + " are "
-                                + new TreeMap<>(here)
-                                + " in "
-                                + export.cluster()
-                                + " but "
-                                + new TreeMap<>(served)
-                                + " in the older export of "
-                                + oldest.cluster()
-                                + ", which the imports get"));
-    }
-
-    private static String affinity(Optional<Integer> seconds) {
-        return seconds.map(timeout -> "ClientIP for " + timeout + " s").orElse("None");
+    private static String affinity(MemberService.Spec spec) {
+        return affinitySeconds(spec)
+                .map(timeout -> "ClientIP for " + timeout + " s")
+                .orElse("None");
     }
 
     private static String type(Export export) {
@@ -291,7 +280,13 @@ public final class ExportConflicts {
         return "\"" + name + "\"";
     }
 
+    private static List<String> ports(MemberService.Spec spec) {
+        return spec.ports().stream().map(ExportConflicts::text).sorted().toList();
+    }
+
     private static String text(ServicePort port) {
-        return port.port() + "/" + port.protocol();
+        return "%s %d/%s %s"
+                .formatted(port.name(), port.port(), port.protocol(), port.appProtocol())
+                .strip();
     }
 }

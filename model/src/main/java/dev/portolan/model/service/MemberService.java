@@ -36,7 +36,8 @@ public record MemberService(Namespace namespace, Spec spec) {
      * @param servingSince since when it has had ready endpoints; empty where it has none, and where
      *     nobody has seen it begin
      * @param drained whether the member gets no new clients for it while others can take them
-     * @param exportedMetadata by its exports
+     * @param exportedMetadata the labels and annotations that its exports give to the imports
+     * @param externalName whether the Service is of type ExternalName, which cannot be exported
      */
     public record Spec(
             String service,
@@ -54,8 +55,11 @@ public record MemberService(Namespace namespace, Spec spec) {
             Optional<Instant> exportedAt,
             Optional<Instant> servingSince,
             boolean drained,
-            ExportedMetadata exportedMetadata) {
+            ExportedMetadata exportedMetadata,
+            TrafficSettings traffic,
+            boolean externalName) {
         public Spec {
+            traffic = traffic == null ? TrafficSettings.DEFAULT : traffic;
             ports = Json.listOrEmpty(ports);
             clusterIps = Json.listOrEmpty(clusterIps);
             importIps = Json.listOrEmpty(importIps);
@@ -101,7 +105,9 @@ public record MemberService(Namespace namespace, Spec spec) {
                     Optional.empty(),
                     Optional.empty(),
                     false,
-                    ExportedMetadata.NONE);
+                    ExportedMetadata.NONE,
+                    TrafficSettings.DEFAULT,
+                    false);
         }
 
         /** The same, serving since then. */
@@ -122,15 +128,18 @@ public record MemberService(Namespace namespace, Spec spec) {
                     exportedAt,
                     since,
                     drained,
-                    exportedMetadata);
+                    exportedMetadata,
+                    traffic,
+                    externalName);
         }
 
         /** Whether there is anything to export: not of an import alone, nor of an ExternalName. */
         public boolean hasAddresses() {
-            return headless
-                    || !clusterIps.isEmpty()
-                    || !endpoints.isEmpty()
-                    || !gatewayAddresses.isEmpty();
+            return !externalName
+                    && (headless
+                            || !clusterIps.isEmpty()
+                            || !endpoints.isEmpty()
+                            || !gatewayAddresses.isEmpty());
         }
 
         /** How many endpoints are ready. */

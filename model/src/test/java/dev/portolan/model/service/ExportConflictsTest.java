@@ -32,7 +32,12 @@ class ExportConflictsTest {
         assertThat(resolution)
                 .isEqualTo(
                         new Resolution(
-                                false, List.of(HTTP), NONE, ExportedMetadata.NONE, List.of()));
+                                false,
+                                List.of(HTTP),
+                                NONE,
+                                ExportedMetadata.NONE,
+                                TrafficSettings.DEFAULT,
+                                List.of()));
     }
 
     @Test
@@ -47,10 +52,39 @@ class ExportConflictsTest {
                                 new ClusterName("dub"),
                                 new ClusterName("fra"),
                                 Field.PORTS,
-                                "port \"http\" is 8080/TCP in dub but 80/TCP in the older export of"
-                                        + " fra, which is served"));
+                                "the ports are [http 8080/TCP, metrics 9090/TCP] in dub but [http"
+                                    + " 80/TCP] in the older export of fra, which wins where they"
+                                    + " clash"));
         assertThat(resolution.excludes(new ClusterName("dub"))).isFalse();
-        assertThat(resolution.served(HTTP_8080)).contains(HTTP);
+        assertThat(resolution.backingPort(HTTP, List.of(HTTP_8080, METRICS))).isEmpty();
+        assertThat(resolution.lostEveryPort(List.of(HTTP_8080, METRICS))).isFalse();
+        assertThat(resolution.lostEveryPort(List.of(HTTP_8080))).isTrue();
+    }
+
+    @Test
+    void anyDifferenceInPortsExceptTheirOrderIsAConflict() {
+        Export both = export("fra", 2, false, HTTP, METRICS);
+        var h2c = new ServicePort("http", "TCP", 80, "kubernetes.io/h2c");
+
+        assertThat(resolve(both, export("dub", 3, false, METRICS, HTTP)).conflicts()).isEmpty();
+        for (Export other :
+                List.of(
+                        export("dub", 1, false, HTTP),
+                        export("dub", 3, false, HTTP),
+                        export("dub", 3, false, h2c, METRICS))) {
+            assertThat(resolve(both, other).conflicts())
+                    .extracting(Conflict::field)
+                    .containsExactly(Field.PORTS);
+        }
+    }
+
+    @Test
+    void aPortThatLostItsNameDoesNotBackAnotherPortWithItsNumber() {
+        var misplaced = new ServicePort("metrics", "TCP", 80);
+        Resolution resolution =
+                resolve(export("fra", 1, false, HTTP, METRICS), export("dub", 2, false, misplaced));
+
+        assertThat(resolution.lostEveryPort(List.of(misplaced))).isTrue();
     }
 
     @Test
@@ -63,12 +97,8 @@ class ExportConflictsTest {
                         export("dub", 2, false, web, sameNumberOverUdp));
 
         assertThat(resolution.ports()).containsExactly(HTTP, sameNumberOverUdp);
-        assertThat(resolution.conflicts())
-                .extracting(Conflict::message)
-                .containsExactly(
-                        "port 80/TCP is \"web\" in dub but \"http\" in the older export of fra,"
-                                + " which is served");
-        assertThat(resolution.served(web)).contains(HTTP);
+        assertThat(resolution.conflicts()).extracting(Conflict::field).containsExactly(Field.PORTS);
+        assertThat(resolution.backingPort(HTTP, List.of(web))).contains(web);
     }
 
     @Test
@@ -186,7 +216,9 @@ class ExportConflictsTest {
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                ExportedMetadata.NONE);
+                ExportedMetadata.NONE,
+                TrafficSettings.DEFAULT,
+                false);
     }
 
     private static MemberService.Spec exportedAt(MemberService.Spec spec, Optional<Instant> at) {
@@ -206,6 +238,8 @@ class ExportConflictsTest {
                 at,
                 spec.servingSince(),
                 spec.drained(),
-                spec.exportedMetadata());
+                spec.exportedMetadata(),
+                spec.traffic(),
+                false);
     }
 }

@@ -71,7 +71,7 @@ final class ServiceController implements Controller {
         }
         if (!spec.has("ipFamilies")) {
             spec.putArray("ipFamilies").add("IPv4");
-            spec.put("ipFamilyPolicy", "SingleStack");
+            spec.put("ipFamilyPolicy", spec.path("ipFamilyPolicy").asText("SingleStack"));
         }
     }
 

@@ -37,13 +37,7 @@ spec:
                 ports:
                   type: array
                   description: Its ports.
-                  items:
-                    type: object
-                    required: [port]
-                    properties:
-                      name: {type: string, description: The port's name; empty for an only port.}
-                      protocol: {type: string, enum: [TCP, UDP, SCTP], default: TCP, description: What is spoken below the application.}
-                      port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The port's number.}
+                  items: {$ref: io.x-k8s.multicluster.ServicePort}
                 clusterIps:
                   type: array
                   description: Its virtual addresses inside the member.
@@ -66,6 +60,12 @@ spec:
                       address: {type: string, description: An IP address.}
                       hostname: {type: string, description: The name that it has in a headless service.}
                       ready: {type: boolean, description: Whether it takes traffic.}
+                      nodeName: {type: string, description: The node of the pod.}
+                      zone: {type: string, description: The zone of that node.}
+                      ports:
+                        type: array
+                        description: "The ports that the endpoint listens on, if they differ from targetPorts."
+                        items: {$ref: io.x-k8s.multicluster.ServicePort}
                 answer: {type: string, enum: ["", gateways], description: "What DNS answers with: gateways, or empty for the usual."}
                 labels:
                   type: object
@@ -74,13 +74,7 @@ spec:
                 targetPorts:
                   type: array
                   description: "The ports by the same names, with the numbers that the endpoints listen on."
-                  items:
-                    type: object
-                    required: [port]
-                    properties:
-                      name: {type: string, description: The port's name; empty for an only port.}
-                      protocol: {type: string, enum: [TCP, UDP, SCTP], default: TCP, description: What is spoken below the application.}
-                      port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The port's number.}
+                  items: {$ref: io.x-k8s.multicluster.ServicePort}
                 sessionAffinitySeconds: {type: integer, format: int32, minimum: 1, maximum: 86400, description: For how long a client stays at one endpoint; absent where it does not.}
                 exportedAt: {type: string, format: date-time, description: Since when the member has a ServiceExport of its own for it.}
                 servingSince: {type: string, format: date-time, description: Since when it has had ready endpoints.}
@@ -97,3 +91,11 @@ spec:
                       type: object
                       description: Their annotations.
                       additionalProperties: {type: string}
+                externalName: {type: boolean, description: "Whether the Service is of type ExternalName, which cannot be exported."}
+                traffic:
+                  type: object
+                  description: The routing fields of the Service.
+                  properties:
+                    ipFamilies: {type: array, items: {type: string, enum: [IPv4, IPv6]}, description: "The IP families, the primary one first."}
+                    internalTrafficPolicy: {type: string, description: Cluster or Local.}
+                    trafficDistribution: {type: string, description: A preference such as PreferClose.}

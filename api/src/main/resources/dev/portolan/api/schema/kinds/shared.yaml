@@ -275,14 +275,7 @@ io.x-k8s.multicluster.ServiceImportSpec:
     ports:
       type: array
       description: Its ports.
-      items:
-        type: object
-        required: [port]
-        properties:
-          name: {type: string, description: The port's name.}
-          protocol: {type: string, enum: [TCP, UDP, SCTP], default: TCP, description: What is spoken below the application.}
-          appProtocol: {type: string, description: What the application speaks.}
-          port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The port's number.}
+      items: {$ref: io.x-k8s.multicluster.ServicePort}
     ips:
       type: array
       description: Its virtual addresses in this cluster; none where it is headless.
@@ -304,3 +297,12 @@ io.x-k8s.multicluster.ServiceImportSpec:
           description: For ClientIP.
           properties:
             timeoutSeconds: {type: integer, format: int32, minimum: 1, maximum: 86400, description: Seconds.}
+io.x-k8s.multicluster.ServicePort:
+  type: object
+  description: A port of a service.
+  required: [port]
+  properties:
+    name: {type: string, description: The port's name; empty for an only port.}
+    protocol: {type: string, enum: [TCP, UDP, SCTP], default: TCP, description: The transport protocol.}
+    appProtocol: {type: string, description: "The application protocol, such as kubernetes.io/h2c."}
+    port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The port's number.}

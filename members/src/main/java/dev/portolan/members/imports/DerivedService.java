@@ -1,0 +1,76 @@
+package dev.portolan.members.imports;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.service.TrafficSettings;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The Service without a selector that gives an import its virtual addresses in a member. Pure.
+ *
+ * <p>It asks for an address of every IP family that the member has, and the import uses those of
+ * the exported families. A member therefore never rejects it for its family, and a change of the
+ * exported families never touches an immutable field.
+ */
+public final class DerivedService {
+    /** Annotation: the IP families of the import, separated by commas. */
+    private static final String IP_FAMILIES = "portolan.dev/ip-families";
+
+    private DerivedService() {}
+
+    /** Leaves out trafficDistribution: kube-proxy reads only the hints in the EndpointSlices. */
+    static ObjectNode of(Exported imported) {
+        TrafficSettings traffic = imported.resolution().traffic();
+        ObjectNode object =
+                ImportNames.object(
+                        "v1",
+                        "Service",
+                        imported.service(),
+                        ImportNames.service(imported.service().name()));
+        object.withObject("/metadata/annotations")
+                .put(IP_FAMILIES, String.join(",", traffic.ipFamilies()));
+        ImportSpec.label(object, imported);
+        ObjectNode spec =
+                object.withObject("/spec")
+                        .put("type", "ClusterIP")
+                        .put("ipFamilyPolicy", "PreferDualStack")
+                        .put("internalTrafficPolicy", traffic.internalTrafficPolicy());
+        ImportSpec.affinity(spec, imported.resolution().sessionAffinitySeconds());
+        spec.set(
+                "ports",
+                Json.array(
+                        imported.resolution().ports().stream()
+                                .map(port -> ImportNames.port(imported, port, port.port()))
+                                .toList()));
+        return object;
+    }
+
+    /** Returns the addresses of a derived Service that its import uses, the primary one first. */
+    public static List<String> importIps(Document derived) {
+        return importIps(
+                derived,
+                List.of(derived.annotations().getOrDefault(IP_FAMILIES, "IPv4,IPv6").split(",")));
+    }
+
+    static List<String> importIps(Document derived, List<String> families) {
+        return clusterIps(derived).stream()
+                .filter(ip -> families.contains(TrafficSettings.familyOf(ip)))
+                .sorted(
+                        Comparator.comparingInt(
+                                ip -> families.indexOf(TrafficSettings.familyOf(ip))))
+                .toList();
+    }
+
+    /** Returns all cluster IPs that a member has allocated to a Service. */
+    public static List<String> clusterIps(Document service) {
+        List<String> all =
+                service.items("spec", "clusterIPs").stream().map(JsonNode::asText).toList();
+        String only = service.text("spec", "clusterIP");
+        return !all.isEmpty() || only.isEmpty() ? all : List.of(only);
+    }
+}
