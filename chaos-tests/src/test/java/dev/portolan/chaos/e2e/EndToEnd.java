@@ -1,0 +1,25 @@
+package dev.portolan.chaos.e2e;
+
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a test class that runs on real Kubernetes clusters. Its constructor and methods may take a
+ * {@link Federation}. All such classes share one federation, so each uses its own namespaces and
+ * restores what it breaks. One instance runs all tests of a class.
+ */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(FederationExtension.class)
+@EnabledIfSystemProperty(
+        named = "portolan.e2e",
+        matches = "true",
+        disabledReason = "needs real clusters: mvn verify -Preal-clusters")
+@interface EndToEnd {}

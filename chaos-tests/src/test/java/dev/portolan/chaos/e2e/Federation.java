@@ -1,0 +1,165 @@
+package dev.portolan.chaos.e2e;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A control cluster with three real members, run by {@code scripts/lab}. A running lab is reused
+ * and left running. Otherwise one is started with three control nodes, or with one node around the
+ * clusters in the system property {@code portolan.e2e.kubeconfigs}.
+ */
+final class Federation implements AutoCloseable {
+    static final List<String> MEMBERS = List.of("alpha", "beta", "gamma");
+
+    /** The checkout. Tests run in their module's folder. */
+    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+
+    /** Settings that declare a member lost sooner than the defaults, to keep the tests short. */
+    private static final List<String> SETTINGS =
+            List.of("--set", "members.unreachableAfter=12s", "--set", "members.observe=2s");
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String NAME = System.getenv().getOrDefault("PORTOLAN_LAB", "lab");
+    private static final Path TEMP = Path.of(System.getenv().getOrDefault("TMPDIR", "/tmp"));
+    private static final Path HOME = TEMP.resolve("portolan-" + NAME);
+
+    private final boolean startedHere;
+
+    private Federation(boolean startedHere) {
+        this.startedHere = startedHere;
+    }
+
+    static Federation open() {
+        if (Files.exists(HOME)) {
+            return new Federation(false);
+        }
+        String given = System.getProperty("portolan.e2e.kubeconfigs", "");
+        List<String> up = new ArrayList<>(List.of("up"));
+        up.addAll(SETTINGS);
+        up.addAll(
+                given.isEmpty()
+                        ? List.of("--control-nodes", "3")
+                        : List.of("--kubeconfigs", given));
+        var federation = new Federation(true);
+        try {
+            script(up).success();
+        } catch (AssertionError e) {
+            federation.close();
+            throw e;
+        }
+        return federation;
+    }
+
+    /** Retries assertions once a second, for at most two minutes. */
+    static void eventually(ThrowingRunnable assertions) {
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(assertions);
+    }
+
+    /** Returns kubectl for the first control node. */
+    Kubectl control() {
+        return control(1);
+    }
+
+    /** Returns kubectl for a control node, counted from 1. */
+    Kubectl control(int node) {
+        return kubectl(controlKubeconfig(node));
+    }
+
+    Kubectl member(String name) {
+        return kubectl(memberKubeconfig(name));
+    }
+
+    Path controlKubeconfig(int node) {
+        return nodeFolder(node).resolve("data/admin.kubeconfig");
+    }
+
+    Path memberKubeconfig(String name) {
+        String clusters = NAME.equals("lab") ? "real-clusters" : "real-clusters-" + NAME;
+        return TEMP.resolve(clusters, name, "admin.kubeconfig");
+    }
+
+    int controlNodes() {
+        return Integer.parseInt(read(HOME.resolve("nodes")).strip());
+    }
+
+    /** Returns everything that a control node has logged. */
+    String controlLog(int node) {
+        return read(nodeFolder(node).resolve("log"));
+    }
+
+    /** Runs the command line against the first control node. */
+    CommandResult portolan(String... arguments) {
+        List<String> command = new ArrayList<>(List.of("shell", "portolan"));
+        command.addAll(List.of(arguments));
+        return script(command);
+    }
+
+    /**
+     * Runs {@code scripts/lab}, for example {@code lab("stop", "alpha")}. Skips the test on
+     * clusters that the lab did not start, since it cannot inject faults there.
+     */
+    String lab(String... arguments) {
+        assumeTrue(hasLabClusters(), "needs the lab's own clusters");
+        return script(List.of(arguments)).success();
+    }
+
+    /** Returns a command line that runs in the lab's network. */
+    List<String> inside(String... command) {
+        List<String> whole =
+                new ArrayList<>(
+                        hasLabClusters() ? List.of("ip", "netns", "exec", NAME) : List.of());
+        whole.addAll(List.of(command));
+        return whole;
+    }
+
+    boolean hasLabClusters() {
+        return Files.exists(Path.of("/run/netns", NAME));
+    }
+
+    private Kubectl kubectl(Path kubeconfig) {
+        return new Kubectl(
+                inside(
+                        HOME.resolve("kubectl").toString(),
+                        "--kubeconfig=" + kubeconfig,
+                        "--cache-dir=" + HOME.resolve("kubectl-cache")));
+    }
+
+    private static Path nodeFolder(int node) {
+        return node == 1 ? HOME : HOME.resolve("control-" + node);
+    }
+
+    private static CommandResult script(List<String> arguments) {
+        List<String> command = new ArrayList<>(arguments);
+        command.addFirst(ROOT.resolve("scripts/lab").toString());
+        return CommandResult.of(command, "");
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (startedHere) {
+            script(List.of("down")).success();
+        }
+    }
+}
