@@ -7,6 +7,9 @@
     </encoder>
   </appender>
   <logger name="dev.portolan" level="${portolan.test.log:-INFO}"/>
+  <!-- As in the daemon: these print a stack trace for every retry of every watch. -->
+  <logger name="io.fabric8.kubernetes.client.informers.impl.cache.Reflector" level="OFF"/>
+  <logger name="io.fabric8.kubernetes.client.dsl.internal.AbstractWatchManager" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="out"/>
   </root>

@@ -19,6 +19,9 @@
   <logger name="io.atomix" level="WARN"/>
   <!-- Warns of every version that Kubernetes itself calls beta. -->
   <logger name="io.fabric8.kubernetes.client.dsl.internal.VersionUsageUtils" level="ERROR"/>
+  <!-- These print a stack trace for every retry of every watch. Portolan reports an outage itself, once. -->
+  <logger name="io.fabric8.kubernetes.client.informers.impl.cache.Reflector" level="${portolan.log.watches:-OFF}"/>
+  <logger name="io.fabric8.kubernetes.client.dsl.internal.AbstractWatchManager" level="${portolan.log.watches:-OFF}"/>
   <root level="${portolan.log.level:-INFO}">
     <appender-ref ref="${portolan.log.to:-CONSOLE}"/>
   </root>

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * Whether a member can take traffic.
  *
- * @param ready whether it answers
+ * @param ready whether its pods serve, even if its API server does not answer
  * @param drained whether all work is to leave it
  * @param load how much of its cpu or memory is taken, whichever is more, in steps of 5 %: small
  *     changes are not to change answers
@@ -30,7 +30,7 @@ public record Availability(boolean ready, boolean drained, int load, Optional<In
 
     static Availability of(MemberCluster member) {
         return new Availability(
-                member.isReady(), member.isDrained(), load(member), member.readySince());
+                member.isServing(), member.isDrained(), load(member), member.servingSince());
     }
 
     private static int load(MemberCluster member) {

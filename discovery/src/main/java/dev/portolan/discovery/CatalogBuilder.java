@@ -110,7 +110,7 @@ public final class CatalogBuilder {
         } else if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
             MemberCluster member = MemberCluster.read(object.content());
             members.put(member.name(), member);
-            member.readySince().ifPresent(this::began);
+            member.servingSince().ifPresent(this::began);
             others.put(key, object);
             membersTouched = true;
         }

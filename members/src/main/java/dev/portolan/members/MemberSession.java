@@ -11,6 +11,7 @@ import dev.portolan.members.imports.ImportPlanner;
 import dev.portolan.members.observe.FleetBoard;
 import dev.portolan.members.observe.Inventory;
 import dev.portolan.members.observe.MemberObserver;
+import dev.portolan.members.observe.MemberProber;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.report.FederationPicture;
 import dev.portolan.members.report.PictureSource;
@@ -21,7 +22,6 @@ import dev.portolan.model.control.Leadership;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,11 +30,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The leader's three loops for one member: its heartbeat, its objects, what is applied to it. */
 final class MemberSession implements AutoCloseable {
@@ -55,6 +53,7 @@ final class MemberSession implements AutoCloseable {
     private final EventSink events;
     private final InstantSource clock;
     private final MemberObserver observer;
+    private final MemberProber prober;
     private final ManifestApplier applier;
     private final ImportPlanner imports;
     private final ExportReporter exports;
@@ -80,15 +79,10 @@ final class MemberSession implements AutoCloseable {
         this.clock = clock;
         imports = new ImportPlanner(federation);
         exports = new ExportReporter(connection, clock);
-        observer =
-                new MemberObserver(
-                        connection,
-                        board,
-                        federation,
-                        options,
-                        wasReady(),
-                        clock,
-                        (reason, message) -> warn(reason, message));
+        observer = new MemberObserver(connection, board, federation, this::warn);
+        prober =
+                new MemberProber(
+                        connection, board, observer, options, clock, this::stored, this::tell);
         applier =
                 new ManifestApplier(
                         connection, federation, options, leadership, clock, this::notApplied);
@@ -99,7 +93,7 @@ final class MemberSession implements AutoCloseable {
     }
 
     MemberSession start() {
-        loops.add(loop("look", this::look));
+        loops.add(loop("probe", prober::run));
         loops.add(loop("observe", this::observe));
         loops.add(loop("apply", this::apply));
         return this;
@@ -149,32 +143,6 @@ final class MemberSession implements AutoCloseable {
         }
     }
 
-    private void look() throws InterruptedException {
-        while (true) {
-            Optional<Boolean> before =
-                    board.view(connection.member()).health().ready().or(this::wasReady);
-            observer.look(this::carriedTypes);
-            tellTransition(before, board.view(connection.member()).health());
-            Thread.sleep(options.probeInterval());
-        }
-    }
-
-    private void tellTransition(Optional<Boolean> before, MemberView.Health after) {
-        if (after.ready().isPresent() && !after.ready().equals(before)) {
-            boolean ready = after.ready().get();
-            tell(
-                    ready ? EventSink.Severity.Normal : EventSink.Severity.Warning,
-                    after.reason(),
-                    after.message());
-        }
-    }
-
-    private Set<ResourceType> carriedTypes() {
-        Set<ResourceType> types = new HashSet<>();
-        pictures.get().intents().byKey().keySet().forEach(key -> types.add(key.type()));
-        return types;
-    }
-
     private void observe() throws InterruptedException {
         boolean synced = false;
         while (true) {
@@ -205,7 +173,7 @@ final class MemberSession implements AutoCloseable {
             FederationPicture picture = pictures.get();
             FederationPicture.Member member = picture.members().get(connection.member());
             if (leadership.leading().isPresent()
-                    && view.isReady()
+                    && view.health().acceptsWrites()
                     && view.observed()
                     && member != null) {
                 Map<ResourceKey, String> problems =
@@ -268,13 +236,9 @@ final class MemberSession implements AutoCloseable {
         return Marks.stamp(Document.owning(object), federation);
     }
 
-    private Optional<Boolean> wasReady() {
+    private Optional<MemberCluster> stored() {
         return Optional.ofNullable(pictures.get().members().get(connection.member()))
-                .flatMap(member ->
-                        member.cluster().status().conditions().stream()
-                                .filter(condition -> condition.type().equals(MemberCluster.READY))
-                                .map(condition -> condition.isTrue())
-                                .findFirst());
+                .map(FederationPicture.Member::cluster);
     }
 
     private void notApplied(ResourceKey key, String message) {
@@ -313,6 +277,7 @@ final class MemberSession implements AutoCloseable {
             }
         }
         applier.close();
+        prober.close();
         observer.close();
     }
 }

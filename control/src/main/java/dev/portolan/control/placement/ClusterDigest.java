@@ -23,7 +23,7 @@ import java.util.TreeMap;
  */
 record ClusterDigest(
         boolean ready,
-        Optional<Instant> notReadySince,
+        Optional<Instant> lostSince,
         Map<String, String> labels,
         List<Taint> taints,
         List<String> place,
@@ -48,7 +48,7 @@ record ClusterDigest(
         }
         return new ClusterDigest(
                 member.isReady(),
-                member.notReadySince(),
+                member.lostSince(),
                 member.labels(),
                 member.spec().taints(),
                 List.of(

@@ -35,7 +35,7 @@ final class Deadlines {
         Map<ClusterName, Instant> silent = new TreeMap<>();
         mirror.members()
                 .forEach((name, member) ->
-                        member.notReadySince().ifPresent(since -> silent.put(name, since)));
+                        member.lostSince().ifPresent(since -> silent.put(name, since)));
         if (silent.isEmpty()) {
             return;
         }

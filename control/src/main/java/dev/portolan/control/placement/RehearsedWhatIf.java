@@ -2,6 +2,7 @@ package dev.portolan.control.placement;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.control.state.Applied;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -173,8 +174,7 @@ public final class RehearsedWhatIf implements WhatIf {
                 new Condition(
                         MemberCluster.READY, "Unknown", "WhatIf", "it is lost", Instant.EPOCH);
         StoredObject member = member(cluster, state);
-        List<Condition> conditions =
-                gone.mergeInto(MemberCluster.read(member.content()).status().conditions());
+        List<Condition> conditions = List.of(gone);
         writes.add(
                 edit(
                         member,

@@ -102,9 +102,13 @@ final class Triggers {
         if (before.isEmpty() || (!before.get().ready() && now.ready())) {
             return Reach.JOINED;
         }
-        return before.get().equals(now)
-                ? Reach.UNPLACED
-                : before.get().ready() && !now.ready() ? Reach.EVERYTHING : Reach.CHANGED;
+        if (before.get().equals(now)) {
+            return Reach.UNPLACED;
+        }
+        boolean lost =
+                before.get().ready() != now.ready()
+                        || !before.get().lostSince().equals(now.lostSince());
+        return lost ? Reach.EVERYTHING : Reach.CHANGED;
     }
 
     /**

@@ -61,7 +61,7 @@ final class ImportRoutes {
             return Route.BROKEN;
         }
         MemberCluster member = members.get(exporter);
-        if (member == null || !member.isReady()) {
+        if (member == null || !member.isServing()) {
             return Route.SILENT;
         }
         return member.isDrained() || service.drained() ? Route.DRAINED : Route.OPEN;

@@ -9,7 +9,6 @@ import dev.portolan.model.resource.ResourceKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,11 +48,8 @@ public final class FleetBoard {
                 member,
                 view ->
                         view.withHealth(
-                                new MemberView.Health(
-                                        Optional.of(false),
-                                        reason.name(),
-                                        message,
-                                        Optional.empty())));
+                                MemberView.Health.of(
+                                        false, reason.name(), message, Contact.NOT_PROBED)));
     }
 
     /** Forgets a member that has left the federation. */

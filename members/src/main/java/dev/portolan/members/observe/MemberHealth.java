@@ -1,133 +1,136 @@
 package dev.portolan.members.observe;
 
+import dev.portolan.members.MembersOptions;
+import dev.portolan.model.cluster.MemberCluster;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Whether a member is Ready. Pure. It stops being so when its API has not answered or its heartbeat
- * has not moved for the timeout, at once when its credentials are refused; it is Ready again after
- * {@link #GOOD_LOOKS} good looks in a row. The heartbeat's age is judged by when its change was
- * seen here, so that clocks need not agree. A member that never had a heartbeat is judged by its
- * API alone.
+ * Decides a member's {@code Ready} condition from a series of probes.
+ *
+ * <p>A Ready member becomes not Ready when its probes have failed for the timeout, or at once when
+ * it denies access. To return it has to answer for one probe interval. That period doubles each
+ * time the member is lost again soon after a return, which damps flapping. The agent's heartbeat
+ * plays no part: a crashed agent says nothing about the workloads.
+ *
+ * <p>Does no I/O and reads no clock. Used by one thread.
  */
 final class MemberHealth {
-    static final int GOOD_LOOKS = 3;
+    private static final String RECOVERING = "Recovering";
 
-    private final Duration timeout;
+    /** A loss within this many timeouts of the last return counts as a flap. */
+    private static final int FLAP_TIMEOUTS = 20;
 
-    MemberHealth(Duration timeout) {
-        this.timeout = timeout;
-    }
+    private static final int MAX_DOUBLINGS = 5;
 
-    /** Why a member is or is not Ready: the condition's reason. */
-    enum Reason {
-        MemberAnswers,
-        NotYetSeen,
-        HeartbeatLost,
-        Unreachable,
-        CredentialsInvalid
+    private final MembersOptions options;
+
+    private MemberView.Health health = MemberView.Health.UNKNOWN;
+    private boolean ready;
+    private boolean everReady;
+    private boolean damped;
+    private int flaps;
+    private Instant lastSuccess;
+    private Instant answeringSince;
+    private Instant flapsUntil = Instant.MIN;
+
+    /**
+     * @param stored the member as last reported; its readiness holds until probes disprove it
+     */
+    MemberHealth(MembersOptions options, Optional<MemberCluster> stored, Instant now) {
+        this.options = options;
+        ready = stored.filter(MemberCluster::isReady).isPresent();
+        everReady = stored.filter(MemberCluster::wasEverReady).isPresent();
+        damped = everReady && stored.flatMap(MemberCluster::lostSince).isPresent();
+        lastSuccess = now;
+        answeringSince = now;
     }
 
     /**
-     * @param ready empty before the first judgement
-     * @param heartbeat as the Lease had it last; empty while there was none
-     * @param heartbeatSeen when it was last seen to change
+     * Records a successful probe.
+     *
+     * @param observed whether the member's objects were read since the connection last broke; a
+     *     member must not return with the replica counts from before its loss
      */
-    record State(
-            Optional<Boolean> ready,
-            Reason reason,
-            String message,
-            Instant lastAnswer,
-            Optional<Instant> heartbeat,
-            Instant heartbeatSeen,
-            int goodLooks) {
-        /**
-         * @param wasReady what the federation was told before, if anything: it stands until shown
-         *     wrong
-         */
-        static State starting(Optional<Boolean> wasReady, Instant now) {
-            return new State(
-                    wasReady, Reason.NotYetSeen, "not yet seen", now, Optional.empty(), now, 0);
+    MemberView.Health succeeded(boolean observed, Instant now) {
+        if (health.contact() != Contact.ANSWERING) {
+            answeringSince = now;
         }
-    }
-
-    /** What a look at the member brought. */
-    sealed interface Look {}
-
-    /**
-     * @param heartbeat the Lease's renewal, if it exists
-     */
-    record Answered(Optional<Instant> heartbeat) implements Look {}
-
-    record NoAnswer(String message) implements Look {}
-
-    record CredentialsRefused(String message) implements Look {}
-
-    State step(State state, Look look, Instant now) {
-        return switch (look) {
-            case Answered(Optional<Instant> heartbeat) -> answered(state, heartbeat, now);
-            case NoAnswer(String message) -> silent(state, message, now);
-            case CredentialsRefused(String message) ->
-                    new State(
-                            Optional.of(false),
-                            Reason.CredentialsInvalid,
-                            message,
-                            state.lastAnswer(),
-                            state.heartbeat(),
-                            state.heartbeatSeen(),
-                            0);
-        };
-    }
-
-    private State answered(State state, Optional<Instant> heartbeat, Instant now) {
-        boolean moved = heartbeat.isPresent() && !heartbeat.equals(state.heartbeat());
-        Instant seen = moved ? now : state.heartbeatSeen();
-        Optional<Instant> known = heartbeat.isPresent() ? heartbeat : state.heartbeat();
-        boolean alive = known.isEmpty() || Duration.between(seen, now).compareTo(timeout) < 0;
-        if (!alive) {
-            String message = "the agent's heartbeat has not moved for " + seconds(seen, now);
-            return new State(
-                    Optional.of(false), Reason.HeartbeatLost, message, now, known, seen, 0);
+        lastSuccess = now;
+        boolean returning = everReady && !ready;
+        if (returning && damped && now.isBefore(answeringSince.plus(recoveryPeriod()))) {
+            return decide(RECOVERING, recoveryMessage(), Contact.ANSWERING, false);
         }
-        int good = state.goodLooks() + 1;
-        boolean ready = !state.ready().equals(Optional.of(false)) || good >= GOOD_LOOKS;
-        return ready
-                ? new State(
-                        Optional.of(true),
-                        Reason.MemberAnswers,
-                        "API and agent answer",
-                        now,
-                        known,
-                        seen,
-                        good)
-                : new State(state.ready(), state.reason(), state.message(), now, known, seen, good);
-    }
-
-    private State silent(State state, String message, Instant now) {
-        boolean patient = Duration.between(state.lastAnswer(), now).compareTo(timeout) < 0;
-        if (patient && !state.ready().equals(Optional.of(false))) {
-            return new State(
-                    state.ready(),
-                    state.reason(),
-                    state.message(),
-                    state.lastAnswer(),
-                    state.heartbeat(),
-                    state.heartbeatSeen(),
-                    0);
+        if (returning && !observed) {
+            return decide(
+                    RECOVERING,
+                    "the API server answers again; reading its objects",
+                    Contact.ANSWERING,
+                    false);
         }
-        String words = "no answer for " + seconds(state.lastAnswer(), now) + ": " + message;
-        return new State(
-                Optional.of(false),
-                Reason.Unreachable,
-                words,
-                state.lastAnswer(),
-                state.heartbeat(),
-                state.heartbeatSeen(),
-                0);
+        if (returning && damped) {
+            flapsUntil = now.plus(options.heartbeatTimeout().multipliedBy(FLAP_TIMEOUTS));
+        }
+        ready = true;
+        everReady = true;
+        damped = false;
+        return decide("MemberAnswers", "the API server answers", Contact.ANSWERING, returning);
     }
 
-    private static String seconds(Instant from, Instant to) {
-        return Duration.between(from, to).toSeconds() + " s";
+    /** Records a failed probe. */
+    MemberView.Health failed(ProbeFailure failure, Instant now) {
+        Contact contact = failure.reason().contact;
+        if (ready && !failure.isAboutAccess() && !hasTimedOut(now)) {
+            health =
+                    new MemberView.Health(
+                            health.ready(),
+                            health.reason(),
+                            health.message(),
+                            contact,
+                            false,
+                            AgentHealth.UNKNOWN);
+            return health;
+        }
+        if (ready) {
+            flaps = now.isBefore(flapsUntil) ? flaps + 1 : 0;
+        }
+        ready = false;
+        damped |= !failure.isAboutAccess();
+        // Network errors alternate during one outage; each new message would be a write.
+        String reason = failure.reason().name();
+        boolean repeated = reason.equals(health.reason()) && !failure.isAboutAccess();
+        return decide(reason, repeated ? health.message() : failure.message(), contact, false);
+    }
+
+    /** One failure is never enough: the time may have passed in a pause of this process. */
+    private boolean hasTimedOut(Instant now) {
+        return health.contact() != Contact.ANSWERING
+                && !now.isBefore(lastSuccess.plus(options.heartbeatTimeout()));
+    }
+
+    private Duration recoveryPeriod() {
+        return options.probeInterval().multipliedBy(1L << Math.min(flaps, MAX_DOUBLINGS));
+    }
+
+    private String recoveryMessage() {
+        return "the API server answers again; the member becomes Ready after "
+                + Math.ceilDiv(recoveryPeriod().toMillis(), 1000)
+                + " s without a failure"
+                + (flaps == 0 ? "" : ", because it was lost " + (flaps + 1) + " times in a row");
+    }
+
+    private MemberView.Health decide(
+            String reason, String message, Contact contact, boolean justReturned) {
+        health =
+                new MemberView.Health(
+                        Optional.of(ready),
+                        reason,
+                        message,
+                        contact,
+                        justReturned,
+                        AgentHealth.UNKNOWN);
+        return health;
     }
 }

@@ -1,53 +1,31 @@
 package dev.portolan.members.observe;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.members.ExportTerms;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.Marks;
-import dev.portolan.members.MembersOptions;
-import dev.portolan.members.agent.AgentObjects;
-import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.apply.Intents;
-import dev.portolan.members.connect.MemberApi;
+import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.Signal;
-import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
-import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import java.security.cert.CertificateException;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 
 /**
- * Looks at one member: {@link #look} at its heartbeat, at intervals; {@link #observe} at its
- * objects, whenever a watch has seen a change. Each is used by one thread. What they find goes to
- * the board.
+ * Watches one member's objects and puts what they say on the board. The {@link MemberProber}
+ * connects and disconnects it; another thread calls {@link #observe} after each change.
  */
 public final class MemberObserver implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(MemberObserver.class);
-    private static final Duration DISCOVER_AGAIN = Duration.ofSeconds(60);
     private static final Set<ResourceType> EVERYTHING =
             Set.of(
                     ResourceType.NODES,
@@ -73,199 +51,93 @@ public final class MemberObserver implements AutoCloseable {
     private final MemberConnection connection;
     private final FleetBoard board;
     private final FederationUid federation;
-    private final InstantSource clock;
     private final BiConsumer<String, String> warnings;
-    private final MemberHealth health;
     private final MemberWatches watches;
     private final Signal changed = new Signal();
 
-    private MemberHealth.State state;
-    private Instant discovered = Instant.EPOCH;
-    private String absurdLatency = "";
+    private volatile boolean connected;
+    private volatile boolean current;
     private volatile String version = "";
+    private ApiCatalog discovered = ApiCatalog.EMPTY;
 
     /**
-     * @param wasReady what the federation was told before, if anything
-     * @param warnings told once of each report that cannot be true: a reason and a sentence
+     * @param warnings receives a reason and a message, once for each invalid inventory
      */
     public MemberObserver(
             MemberConnection connection,
             FleetBoard board,
             FederationUid federation,
-            MembersOptions options,
-            Optional<Boolean> wasReady,
-            InstantSource clock,
             BiConsumer<String, String> warnings) {
         this.connection = connection;
         this.board = board;
         this.federation = federation;
-        this.clock = clock;
         this.warnings = warnings;
-        this.health = new MemberHealth(options.heartbeatTimeout());
-        this.state = MemberHealth.State.starting(wasReady, clock.instant());
-        this.watches = new MemberWatches(connection, changed::raise);
+        this.watches = new MemberWatches(connection);
     }
 
-    /** Raised by the watches, and by whoever knows another reason to observe again. */
+    /** The signal to observe again; the watches raise it. */
     public Signal changed() {
         return changed;
     }
 
     /**
-     * Asks for the heartbeat, and for what else the agent reports; on the first answer starts the
-     * watches.
+     * Reads the member's version and the kinds that it serves.
      *
-     * @param carried types that placements carry, beside the usual ones
+     * @throws MemberException if the member refuses or does not answer
      */
-    public void look(Supplier<Set<ResourceType>> carried) {
-        MemberHealth.Look look = heartbeat();
-        state = health.step(state, look, clock.instant());
-        MemberHealth.State now = state;
-        board.update(
-                connection.member(),
-                view ->
-                        view.withHealth(
-                                new MemberView.Health(
-                                        now.ready(),
-                                        now.reason().name(),
-                                        now.message(),
-                                        now.heartbeat())));
-        if (now.reason() == MemberHealth.Reason.Unreachable
-                || now.reason() == MemberHealth.Reason.CredentialsInvalid) {
-            watches.close(); // begun anew with the first answer: what broke silently is not trusted
-        }
-        if (look instanceof MemberHealth.Answered) {
-            try {
-                discover(carried.get()); // its watches fill while the report is read
-                agentReport();
-            } catch (MemberException e) {
-                if (!Thread.currentThread().isInterrupted()) {
-                    LOG.warn(
-                            "event=look-incomplete member={} reason=\"{}\"",
-                            connection.member(),
-                            e.getMessage());
-                }
-            }
-        }
-    }
-
-    private MemberHealth.Look heartbeat() {
-        try {
-            MemberApi.Answer answer =
-                    connection
-                            .api()
-                            .get(path("apis/coordination.k8s.io/v1", AgentObjects.HEARTBEAT));
-            return switch (answer.code()) {
-                case 200 ->
-                        new MemberHealth.Answered(time(answer.body().text("spec", "renewTime")));
-                case 404 -> new MemberHealth.Answered(Optional.empty());
-                case 401, 403 ->
-                        new MemberHealth.CredentialsRefused(
-                                "the member refuses the credentials: " + answer.message());
-                default -> new MemberHealth.NoAnswer(answer.message());
-            };
-        } catch (MemberException e) {
-            return isAboutCertificates(e)
-                    ? new MemberHealth.CredentialsRefused(
-                            "the member's certificate is not trusted: " + e.getMessage())
-                    : new MemberHealth.NoAnswer(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static boolean isAboutCertificates(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertificateException) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static Optional<Instant> time(String text) {
-        try {
-            return Optional.of(Instant.parse(text));
-        } catch (DateTimeParseException e) {
-            return Optional.empty();
-        }
-    }
-
-    private void agentReport() {
-        MemberApi.Answer answer = connection.api().get(path("api/v1", AgentObjects.REPORT));
-        if (!answer.isSuccess()) {
-            return;
-        }
-        List<LatencySample> samples = new ArrayList<>();
-        List<ClusterName> unreachable = new ArrayList<>();
-        String absurd = "";
-        try {
-            String json = answer.body().text("data", AgentObjects.LATENCY_KEY);
-            for (JsonNode entry : Json.mapper().readTree(json.isEmpty() ? "[]" : json)) {
-                LatencySample sample = Json.read(entry, LatencySample.class);
-                if (isPossible(sample)) {
-                    samples.add(sample);
-                } else {
-                    absurd =
-                            "latency to "
-                                    + sample.to()
-                                    + " cannot be "
-                                    + sample.p50Millis()
-                                    + " ms (p99 "
-                                    + sample.p99Millis()
-                                    + " ms)";
-                }
-            }
-            String lost = answer.body().text("data", AgentObjects.UNREACHABLE_KEY);
-            for (JsonNode entry : Json.mapper().readTree(lost.isEmpty() ? "[]" : lost)) {
-                unreachable.add(Json.read(entry, ClusterName.class));
-            }
-        } catch (JsonProcessingException | RuntimeException e) {
-            absurd = "the agent's report does not parse: " + e.getMessage();
-        }
-        if (!absurd.isEmpty() && !absurd.equals(absurdLatency)) {
-            warnings.accept("ReportQuarantined", absurd);
-        }
-        absurdLatency = absurd;
-        AgentReport report = new AgentReport(samples, unreachable);
-        board.update(connection.member(), view -> view.withReport(report));
-    }
-
-    private static boolean isPossible(LatencySample sample) {
-        return Double.isFinite(sample.p50Millis())
-                && Double.isFinite(sample.p99Millis())
-                && sample.p50Millis() >= 0
-                && sample.p99Millis() >= sample.p50Millis()
-                && sample.samples() > 0;
-    }
-
-    private void discover(Set<ResourceType> carried) {
-        Instant now = clock.instant();
-        if (discovered.plus(DISCOVER_AGAIN).isBefore(now)) {
-            MemberApi.Answer answer = connection.api().get("version");
-            version = answer.body().text("gitVersion");
-            connection.discover();
-            discovered = now;
+    void discover() {
+        String found =
+                connection.api().get("version").body().optionalText("gitVersion").orElse(version);
+        ApiCatalog catalog = connection.discover();
+        if (!found.equals(version) || !catalog.equals(discovered)) {
+            version = found;
+            discovered = catalog;
+            watches.dropUnserved();
             changed.raise();
         }
-        EVERYTHING.forEach(type -> watches.watch(type, Map.of(), true));
-        watches.watch(StockTaking.STORAGE_CAPACITIES, Map.of(), false);
-        Map<String, String> ours = Map.of(Marks.FEDERATION, federation.value());
-        LABELLED.forEach(type -> watches.watch(type, ours, true));
-        carried.stream()
-                .filter(type -> !type.equals(ResourceType.NAMESPACES))
-                .forEach(type -> watches.watch(type, ours, false));
     }
 
-    private static String path(String prefix, ResourceKey key) {
-        return prefix
-                + "/namespaces/"
-                + key.namespace()
-                + "/"
-                + key.type().plural()
-                + "/"
-                + key.name();
+    /** Starts the watches that are not running. */
+    synchronized void connect() {
+        EVERYTHING.forEach(type -> watch(type, Map.of(), true));
+        watch(StockTaking.STORAGE_CAPACITIES, Map.of(), false);
+        LABELLED.forEach(type -> watch(type, ours(), true));
+        connected = true;
     }
 
-    /** What an observation takes from the federation's side. */
+    /** Stops all watches. The board keeps the last observation. */
+    synchronized void disconnect() {
+        connected = false;
+        current = false;
+        watches.close();
+    }
+
+    /** Returns true if the board has an observation from the running watches. */
+    boolean isCurrent() {
+        return current;
+    }
+
+    /** The reason why a member whose API server answers is unusable, if there is one. */
+    Optional<ProbeFailure> failure() {
+        List<Document> nodes = watches.all(ResourceType.NODES);
+        if (current && !nodes.isEmpty() && nodes.stream().noneMatch(StockTaking::isReady)) {
+            return Optional.of(
+                    new ProbeFailure(
+                            ProbeFailure.Reason.NoReadyNodes,
+                            "the API server answers, but no node is Ready"));
+        }
+        return watches.refusal();
+    }
+
+    private void watch(ResourceType type, Map<String, String> labels, boolean required) {
+        watches.watch(type, ResourceWatch.Scope.labelled(labels), required, changed::raise);
+    }
+
+    private Map<String, String> ours() {
+        return Map.of(Marks.FEDERATION, federation.value());
+    }
+
+    /** The federation's input to an observation. */
     public record Context(
             Intents intents, Map<ServiceRef, ExportTerms> exports, Optional<Gateway> gateway) {}
 
@@ -274,7 +146,14 @@ public final class MemberObserver implements AutoCloseable {
      *
      * @return whether all watches have been filled; before that nothing is put there
      */
-    public boolean observe(Context context) {
+    public synchronized boolean observe(Context context) {
+        if (!connected) {
+            return false;
+        }
+        context.intents().byKey().keySet().stream()
+                .map(ResourceKey::type)
+                .distinct()
+                .forEach(type -> watch(type, ours(), false));
         MemberSnapshot snapshot = watches.snapshot();
         if (!snapshot.synced()) {
             return false;
@@ -294,6 +173,7 @@ public final class MemberObserver implements AutoCloseable {
                                         federation,
                                         version,
                                         connection.catalog().kinds())));
+        current = true;
         String now = board.view(connection.member()).quarantined();
         if (!now.isEmpty() && !now.equals(before)) {
             warnings.accept("ReportQuarantined", "its inventory is not taken over: " + now);
@@ -303,11 +183,11 @@ public final class MemberObserver implements AutoCloseable {
 
     /** The ServiceExports that the member has itself, as the watch has seen them last. */
     public Collection<Document> exports() {
-        return watches.snapshot().all(ResourceType.SERVICE_EXPORTS);
+        return watches.all(ResourceType.SERVICE_EXPORTS);
     }
 
     @Override
     public void close() {
-        watches.close();
+        disconnect();
     }
 }

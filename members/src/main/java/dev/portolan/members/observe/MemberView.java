@@ -8,7 +8,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
 
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -43,12 +42,43 @@ public record MemberView(
     }
 
     /**
-     * @param ready empty before the first judgement
+     * The result of probing the member.
+     *
+     * @param ready empty until this leader has decided; the stored condition holds until then
+     * @param justReturned true for a moment after the member has become Ready again
      */
     public record Health(
-            Optional<Boolean> ready, String reason, String message, Optional<Instant> heartbeat) {
+            Optional<Boolean> ready,
+            String reason,
+            String message,
+            Contact contact,
+            boolean justReturned,
+            AgentHealth agent) {
         static final Health UNKNOWN =
-                new Health(Optional.empty(), "NotYetSeen", "not yet seen", Optional.empty());
+                new Health(
+                        Optional.empty(),
+                        "NotYetSeen",
+                        "not yet seen",
+                        Contact.NOT_PROBED,
+                        false,
+                        AgentHealth.UNKNOWN);
+
+        static Health of(boolean ready, String reason, String message, Contact contact) {
+            return new Health(
+                    Optional.of(ready), reason, message, contact, false, AgentHealth.UNKNOWN);
+        }
+
+        /**
+         * Returns true if objects may be applied and deleted. After a return the scheduler goes
+         * first, so that replicas which it is about to assign again are not deleted.
+         */
+        public boolean acceptsWrites() {
+            return ready.orElse(false) && !justReturned;
+        }
+
+        Health withAgent(AgentHealth newAgent) {
+            return new Health(ready, reason, message, contact, justReturned, newAgent);
+        }
     }
 
     static MemberView unknown(ClusterName member) {

@@ -100,16 +100,19 @@ final class StockTaking {
                 .toList();
     }
 
+    /** Returns true if a node or pod has the condition {@code Ready=True}. */
+    static boolean isReady(Document node) {
+        return node.items("status", "conditions").stream()
+                .anyMatch(condition ->
+                        condition.path("type").asText().equals("Ready")
+                                && condition.path("status").asText().equals("True"));
+    }
+
     private static boolean takesPods(Document node) {
-        boolean ready =
-                node.items("status", "conditions").stream()
-                        .anyMatch(condition ->
-                                condition.path("type").asText().equals("Ready")
-                                        && condition.path("status").asText().equals("True"));
         boolean tainted =
                 node.items("spec", "taints").stream()
                         .anyMatch(taint -> taint.path("effect").asText().startsWith("No"));
-        return ready && !tainted && !node.at("spec", "unschedulable").asBoolean();
+        return isReady(node) && !tainted && !node.at("spec", "unschedulable").asBoolean();
     }
 
     private static List<StorageOffer> storage(MemberSnapshot snapshot) {

@@ -1,8 +1,8 @@
 package dev.portolan.members.report;
 
-import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.observe.Inventory;
+import dev.portolan.members.observe.LatencyJitter;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
@@ -11,61 +11,54 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * {@code MemberCluster.status} from a member's view. Pure. Heartbeats and jitter of latency alone
- * write nothing.
+ * Builds {@code MemberCluster.status} from a member's view. Pure. Heartbeats and jitter change
+ * nothing.
  */
 final class ClusterStatus {
-    /**
-     * A median that moves by less than this share of itself, or by less than this time, is jitter.
-     */
-    private static final double JITTER_SHARE = 0.10;
+    private ClusterStatus() {}
 
-    private static final double JITTER_MILLIS = 0.5;
-
-    /** A heartbeat is written along with anything else, and by itself after this many timeouts. */
-    private static final int HEARTBEAT_TIMEOUTS = 10;
-
-    /** Reasons whose message counts the seconds. */
-    private static final Set<String> LASTING = Set.of("Unreachable", "HeartbeatLost");
-
-    private final MembersOptions options;
-
-    ClusterStatus(MembersOptions options) {
-        this.options = options;
-    }
-
-    /** The object with its new status; empty where there is nothing worth writing. */
-    Optional<Document> next(Document stored, MemberView view, Instant now) {
+    /** Returns the object with its new status, or empty if the status is unchanged. */
+    static Optional<Document> next(
+            Document stored, MemberView view, ServingRule serving, Instant now) {
         if (view.health().ready().isEmpty()) {
             return Optional.empty();
         }
-        MemberCluster.Status before = MemberCluster.read(stored).status();
-        MemberCluster.Status after = status(before, view, now);
-        if (sameButHeartbeat(before, after) && !heartbeatDue(before, after)) {
-            return Optional.empty();
-        }
-        return Optional.of(stored.edit(root -> root.set("status", Json.tree(after))));
-    }
-
-    private static MemberCluster.Status status(
-            MemberCluster.Status before, MemberView view, Instant now) {
-        Condition ready =
+        MemberCluster member = MemberCluster.read(stored);
+        MemberView.Health health = view.health();
+        List<Condition> conditions = new ArrayList<>(member.status().conditions());
+        set(
+                conditions,
                 Condition.of(
                         MemberCluster.READY,
                         view.isReady(),
-                        view.health().reason(),
-                        stable(view.health().message()),
-                        now);
-        List<Condition> conditions = settled(ready, before.conditions());
+                        health.reason(),
+                        health.message(),
+                        now));
+        set(conditions, health.agent().condition(now));
+        serving.condition(member, health).ifPresent(condition -> set(conditions, condition));
+        MemberCluster.Status after = status(member.status(), conditions, view);
+        return after.equals(member.status())
+                ? Optional.empty()
+                : Optional.of(stored.edit(root -> root.set("status", Json.tree(after))));
+    }
+
+    /** Replaces a condition in place, because a new order would count as a change. */
+    private static void set(List<Condition> conditions, Condition next) {
+        Condition merged = next.mergeInto(conditions).getLast();
+        conditions.replaceAll(known -> known.type().equals(next.type()) ? merged : known);
+        if (!conditions.contains(merged)) {
+            conditions.add(merged);
+        }
+    }
+
+    private static MemberCluster.Status status(
+            MemberCluster.Status before, List<Condition> conditions, MemberView view) {
         Optional<Inventory> inventory = view.inventory();
         return new MemberCluster.Status(
                 conditions,
@@ -76,77 +69,24 @@ final class ClusterStatus {
                 inventory.map(Inventory::foreign).orElse(before.foreign()),
                 inventory.map(Inventory::storage).orElse(before.storage()),
                 latency(before.latency(), view.report().latency()),
-                view.health().heartbeat().or(before::heartbeat),
-                unreachable(before, view.report()));
-    }
-
-    /** Keeps the stored condition while nothing but its message's numbers would change. */
-    private static List<Condition> settled(Condition ready, List<Condition> before) {
-        boolean same =
-                before.stream()
-                        .anyMatch(condition ->
-                                condition.type().equals(ready.type())
-                                        && condition.status().equals(ready.status())
-                                        && condition.reason().equals(ready.reason())
-                                        && settledWords(condition).equals(settledWords(ready)));
-        return same ? before : ready.mergeInto(before);
-    }
-
-    /** How long it has lasted is said once; what is wrong, whenever it is another thing. */
-    private static String settledWords(Condition condition) {
-        return LASTING.contains(condition.reason()) ? "" : condition.message();
-    }
-
-    private static String stable(String message) {
-        return message.isEmpty() ? "-" : message;
+                conditions.equals(before.conditions())
+                        ? before.heartbeat()
+                        : view.health().agent().heartbeat().or(before::heartbeat),
+                unreachable(before, view));
     }
 
     /** The reported samples, each at its stored value while it has not moved past the jitter. */
     static List<LatencySample> latency(List<LatencySample> before, List<LatencySample> now) {
-        if (now.isEmpty()) {
-            return before;
+        return now.isEmpty() ? before : LatencyJitter.filter(before, now);
+    }
+
+    /** The last report of a stopped agent must not keep traffic from a peer for ever. */
+    private static List<ClusterName> unreachable(MemberCluster.Status before, MemberView view) {
+        if (view.isReady() && !view.health().agent().isReady()) {
+            return List.of();
         }
-        Map<ClusterName, LatencySample> known = new HashMap<>();
-        before.forEach(sample -> known.put(sample.to(), sample));
-        return now.stream()
-                .map(sample -> {
-                    LatencySample stored = known.get(sample.to());
-                    return stored != null && isJitter(stored.p50Millis(), sample.p50Millis())
-                            ? stored
-                            : sample;
-                })
-                .toList();
-    }
-
-    /** While an agent has said nothing, what it said before stands. */
-    private static List<ClusterName> unreachable(MemberCluster.Status before, AgentReport report) {
-        return report.equals(AgentReport.NOTHING) ? before.unreachable() : report.unreachable();
-    }
-
-    private static boolean isJitter(double stored, double now) {
-        double moved = Math.abs(stored - now);
-        return moved < JITTER_MILLIS || moved < JITTER_SHARE * stored;
-    }
-
-    private static boolean sameButHeartbeat(
-            MemberCluster.Status before, MemberCluster.Status after) {
-        return before.conditions().equals(after.conditions())
-                && before.kubernetesVersion().equals(after.kubernetesVersion())
-                && before.apis().equals(after.apis())
-                && before.nodeShapes().equals(after.nodeShapes())
-                && before.allocatable().equals(after.allocatable())
-                && before.foreign().equals(after.foreign())
-                && before.storage().equals(after.storage())
-                && before.latency().equals(after.latency())
-                && before.unreachable().equals(after.unreachable());
-    }
-
-    private boolean heartbeatDue(MemberCluster.Status before, MemberCluster.Status after) {
-        if (after.heartbeat().isEmpty()) {
-            return false;
-        }
-        Duration age =
-                Duration.between(before.heartbeat().orElse(Instant.EPOCH), after.heartbeat().get());
-        return age.compareTo(options.heartbeatTimeout().multipliedBy(HEARTBEAT_TIMEOUTS)) >= 0;
+        return view.report().equals(AgentReport.NOTHING)
+                ? before.unreachable()
+                : view.report().unreachable();
     }
 }

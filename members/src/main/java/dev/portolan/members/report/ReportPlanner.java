@@ -22,11 +22,11 @@ import java.util.Map;
 /** Everything that the members' views change in the federation's objects. Pure. */
 final class ReportPlanner {
     private final FederationUid federation;
-    private final ClusterStatus clusterStatus;
+    private final MembersOptions options;
 
     ReportPlanner(FederationUid federation, MembersOptions options) {
         this.federation = federation;
-        this.clusterStatus = new ClusterStatus(options);
+        this.options = options;
     }
 
     /** Transactions in the order in which they are to be written: each all or nothing. */
@@ -34,6 +34,14 @@ final class ReportPlanner {
             FederationPicture picture, Map<ClusterName, MemberView> views, Instant now) {
         List<List<Write>> transactions = new ArrayList<>();
         services(picture, views, now).forEach(write -> transactions.add(List.of(write)));
+        var serving =
+                new ServingRule(
+                        picture.members().values().stream()
+                                .map(FederationPicture.Member::cluster)
+                                .toList(),
+                        views,
+                        options,
+                        now);
         // Members before placements: what a pod uses is taken off its node's free room before it is
         // taken off what is
         // reserved, so that nobody sees the room twice.
@@ -41,8 +49,7 @@ final class ReportPlanner {
                 .forEach((name, member) -> {
                     MemberView view = views.get(name);
                     if (view != null) {
-                        clusterStatus
-                                .next(member.object().content(), view, now)
+                        ClusterStatus.next(member.object().content(), view, serving, now)
                                 .ifPresent(changed ->
                                         transactions.add(
                                                 List.of(update(member.object(), changed))));

@@ -1,105 +1,116 @@
 package dev.portolan.members.observe;
 
+import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.members.MembersOptions;
+import dev.portolan.model.cluster.MemberCluster;
 
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 class MemberHealthTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final MembersOptions OPTIONS =
+            MembersOptions.DEFAULTS.watching(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
-    private final MemberHealth health = new MemberHealth(Duration.ofSeconds(30));
-    private MemberHealth.State state = MemberHealth.State.starting(Optional.empty(), START);
-
-    @Test
-    void isReadyOnTheFirstGoodLook() {
-        beat(0, 0);
-        assertReady(true, MemberHealth.Reason.MemberAnswers);
-    }
+    private MemberHealth health = new MemberHealth(OPTIONS, Optional.empty(), START);
 
     @Test
-    void losesItsHeartbeatWhenTheLeaseStopsMoving() {
-        beat(0, 0);
-        beat(29, 0);
-        assertReady(true, MemberHealth.Reason.MemberAnswers);
-        beat(30, 0);
-        assertReady(false, MemberHealth.Reason.HeartbeatLost);
+    void aMemberThatWasNeverReadyIsNotDamped() {
+        assertThat(fail(0).ready()).contains(false);
+        assertThat(health.succeeded(false, START).acceptsWrites()).isTrue();
     }
 
     @Test
-    void clocksNeedNotAgree() {
-        beat(0, -100_000);
-        beat(20, -99_999);
-        beat(45, -99_998);
-        assertReady(true, MemberHealth.Reason.MemberAnswers);
+    void isUnreachableOnlyAfterTheTimeout() {
+        answer(0);
+        assertThat(fail(29).ready()).contains(true);
+        MemberView.Health lost = fail(30);
+        assertThat(lost.reason()).isEqualTo("Unreachable");
+        assertThat(lost.message()).startsWith("error at 30; check that");
+        assertThat(fail(40)).as("one outage is one write").isEqualTo(lost);
     }
 
     @Test
-    void isUnreachableAfterTheTimeoutOnly() {
-        beat(0, 0);
-        silence(29);
-        assertReady(true, MemberHealth.Reason.MemberAnswers);
-        silence(30);
-        assertReady(false, MemberHealth.Reason.Unreachable);
-        assertThat(state.message()).isEqualTo("no answer for 30 s: connection refused");
+    void oneFailureAfterALongPauseIsNoLoss() {
+        answer(0);
+        assertThat(fail(500).ready()).contains(true);
     }
 
     @Test
-    void isReadyAgainAfterThreeGoodLooksInARow() {
-        beat(0, 0);
-        silence(30);
-        beat(31, 31);
-        beat(32, 32);
-        assertReady(false, MemberHealth.Reason.Unreachable);
-        silence(33);
-        beat(34, 34);
-        beat(35, 35);
-        assertReady(false, MemberHealth.Reason.Unreachable);
-        beat(36, 36);
-        assertReady(true, MemberHealth.Reason.MemberAnswers);
+    void aFailureRestartsTheRecovery() {
+        lose(0);
+        answer(31);
+        fail(39);
+        answer(40);
+        assertThat(answer(49).reason()).isEqualTo("Recovering");
+        assertThat(answer(50).ready()).contains(true);
     }
 
     @Test
-    void isJudgedByItsApiWhileItNeverHadAHeartbeat() {
-        look(new MemberHealth.Answered(Optional.empty()), 0);
-        look(new MemberHealth.Answered(Optional.empty()), 100);
-        assertReady(true, MemberHealth.Reason.MemberAnswers);
+    void returnsWithFreshObjectsAndLetsTheSchedulerGoFirst() {
+        lose(0);
+        answer(31);
+        assertThat(health.succeeded(false, START.plusSeconds(60)).ready()).contains(false);
+        MemberView.Health returned = answer(61);
+        assertThat(returned.ready()).contains(true);
+        assertThat(returned.acceptsWrites()).isFalse();
+        assertThat(answer(63).acceptsWrites()).isTrue();
     }
 
     @Test
-    void refusedCredentialsCountAtOnce() {
-        beat(0, 0);
-        look(new MemberHealth.CredentialsRefused("who are you?"), 1);
-        assertReady(false, MemberHealth.Reason.CredentialsInvalid);
+    void eachFlapDoublesTheRecoveryUntilTheMemberHasBeenStable() {
+        List<Integer> periods = new ArrayList<>();
+        for (int start : List.of(0, 400, 800, 1200, 1600, 2000, 2400, 4000)) {
+            lose(start);
+            int seconds = 0;
+            while (!answer(start + 31 + seconds).ready().orElseThrow()) {
+                seconds++;
+            }
+            periods.add(seconds);
+        }
+        assertThat(periods).containsExactly(10, 20, 40, 80, 160, 320, 320, 10);
     }
 
     @Test
-    void whatTheFederationWasToldStandsUntilShownWrong() {
-        state = MemberHealth.State.starting(Optional.of(true), START);
-        silence(1);
-        assertThat(state.ready()).contains(true);
-        state = MemberHealth.State.starting(Optional.of(false), START);
-        beat(1, 1);
-        assertThat(state.ready()).contains(false);
+    void refusedCredentialsCountAtOnceAndSoDoesTheirRepair() {
+        answer(0);
+        assertThat(health.failed(ProbeFailure.of(401, true, "Unauthorized"), START).ready())
+                .contains(false);
+        assertThat(answer(1).ready()).contains(true);
     }
 
-    private void assertReady(boolean ready, MemberHealth.Reason reason) {
-        assertThat(state.ready()).contains(ready);
-        assertThat(state.reason()).isEqualTo(reason);
+    @Test
+    void aNewLeaderLeavesTheStoredConditionUntilTheTimeout() {
+        health =
+                new MemberHealth(
+                        OPTIONS,
+                        Optional.of(MemberCluster.read(aCluster("fra").document())),
+                        START);
+        assertThat(fail(1).ready()).isEmpty();
+        assertThat(fail(30).ready()).contains(false);
     }
 
-    private void beat(long atSecond, long heartbeatSecond) {
-        look(new MemberHealth.Answered(Optional.of(START.plusSeconds(heartbeatSecond))), atSecond);
+    private void lose(int second) {
+        answer(second);
+        fail(second + 10);
+        fail(second + 30);
     }
 
-    private void silence(long atSecond) {
-        look(new MemberHealth.NoAnswer("connection refused"), atSecond);
+    private MemberView.Health answer(int second) {
+        return health.succeeded(true, START.plusSeconds(second));
     }
 
-    private void look(MemberHealth.Look look, long atSecond) {
-        state = health.step(state, look, START.plusSeconds(atSecond));
+    private MemberView.Health fail(int second) {
+        return health.failed(
+                new ProbeFailure(ProbeFailure.Reason.Unreachable, "error at " + second),
+                START.plusSeconds(second));
     }
 }

@@ -58,10 +58,21 @@ public final class Views {
         return notReady(view, "Unreachable", "no answer for 30 s");
     }
 
+    /** The same member after a probe with this result. */
+    public static MemberView probed(MemberView view, boolean ready, Contact contact) {
+        return view.withHealth(
+                MemberView.Health.of(ready, "Probed", "probed", contact)
+                        .withAgent(view.health().agent()));
+    }
+
+    /** The same member with its agent in this state. */
+    public static MemberView withAgent(MemberView view, AgentHealth.Reason reason) {
+        return view.withHealth(view.health().withAgent(new AgentHealth(reason, Optional.empty())));
+    }
+
     /** The same member, not Ready for a reason. */
     public static MemberView notReady(MemberView view, String reason, String message) {
-        return view.withHealth(
-                new MemberView.Health(Optional.of(false), reason, message, Optional.empty()));
+        return view.withHealth(MemberView.Health.of(false, reason, message, Contact.NONE));
     }
 
     /** The same member with something that is not as it should be. */
@@ -75,8 +86,11 @@ public final class Views {
             Map<ServiceRef, MemberService> services) {
         return MemberView.unknown(member)
                 .withHealth(
-                        new MemberView.Health(
-                                Optional.of(true), "MemberAnswers", "answers", Optional.empty()))
+                        MemberView.Health.of(true, "MemberAnswers", "answers", Contact.ANSWERING)
+                                .withAgent(
+                                        new AgentHealth(
+                                                AgentHealth.Reason.HeartbeatFresh,
+                                                Optional.empty())))
                 .withObservation(
                         new Inventory.Quarantined(""),
                         Set.of(Namespace.of("shop")),

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.agent.AgentReport;
+import dev.portolan.members.observe.AgentHealth;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.Views;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 
 import org.junit.jupiter.api.Test;
@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 class ClusterStatusTest {
     @ParameterizedTest(name = "{0} ms stored, {1} ms measured: {2} ms")
@@ -37,29 +39,9 @@ class ClusterStatusTest {
                 .containsExactly(written);
     }
 
-    @ParameterizedTest(name = "{0}: \"{1}\", then \"{2}\"")
-    @CsvSource({
-        "Unreachable, no answer for 5 s, no answer for 6 s, no answer for 5 s",
-        "KubeconfigInvalid, line 3 is not YAML, has no contexts, has no contexts",
-        "CredentialsInvalid, no such Secret, no such Secret, no such Secret"
-    })
-    void saysWhatIsWrongAnewButNotHowLongItHasBeen(
-            String reason, String before, String now, String written) {
-        ClusterStatus report = new ClusterStatus(MembersOptions.DEFAULTS);
-        Document member =
-                json(
-                        "{'metadata': {'name': 'fra'}, 'spec': {'endpoint':"
-                                + " 'https://10.0.0.1:6443'}}");
-        Document first = report.next(member, view(reason, before), Instant.EPOCH).orElseThrow();
-        Document second = report.next(first, view(reason, now), Instant.EPOCH).orElse(first);
-        assertThat(MemberCluster.read(second).status().conditions())
-                .extracting(Condition::message)
-                .containsExactly(written);
-    }
-
     @Test
     void whatAnAgentSaidStandsUntilItSaysAnotherThing() {
-        ClusterStatus report = new ClusterStatus(MembersOptions.DEFAULTS);
+
         Document member =
                 json(
                         "{'metadata': {'name': 'fra'}, 'spec': {'endpoint':"
@@ -67,15 +49,21 @@ class ClusterStatusTest {
         ClusterName lon = new ClusterName("lon");
         MemberView fra = Views.ready(new ClusterName("fra"));
         Document lost =
-                report.next(
+                next(
                                 member,
                                 Views.reporting(fra, new AgentReport(List.of(), List.of(lon))),
                                 Instant.EPOCH)
                         .orElseThrow();
         assertThat(MemberCluster.read(lost).status().unreachable()).containsExactly(lon);
-        assertThat(report.next(lost, fra, Instant.EPOCH)).as("nothing said yet").isEmpty();
+        assertThat(next(lost, fra, Instant.EPOCH)).as("nothing said yet").isEmpty();
+        Document stopped =
+                next(lost, Views.withAgent(fra, AgentHealth.Reason.HeartbeatLost), Instant.EPOCH)
+                        .orElseThrow();
+        assertThat(MemberCluster.read(stopped).status().unreachable())
+                .as("the agent has stopped")
+                .isEmpty();
         Document back =
-                report.next(
+                next(
                                 lost,
                                 Views.reporting(
                                         fra, new AgentReport(List.of(sample(9)), List.of())),
@@ -84,8 +72,12 @@ class ClusterStatusTest {
         assertThat(MemberCluster.read(back).status().unreachable()).isEmpty();
     }
 
-    private static MemberView view(String reason, String message) {
-        return Views.notReady(Views.ready(new ClusterName("fra")), reason, message);
+    private static Optional<Document> next(Document stored, MemberView view, Instant now) {
+        return ClusterStatus.next(
+                stored,
+                view,
+                new ServingRule(List.of(), Map.of(), MembersOptions.DEFAULTS, now),
+                now);
     }
 
     private static LatencySample sample(double millis) {

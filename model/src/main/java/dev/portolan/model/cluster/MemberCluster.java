@@ -18,7 +18,18 @@ import java.util.Set;
 public record MemberCluster(
         ClusterName name, Map<String, String> labels, Spec spec, Status status) {
     public static final String KIND = "MemberCluster";
+
+    /** Condition type: the control cluster can observe and change the member. */
     public static final String READY = "Ready";
+
+    /** Condition type: the member's agent renews its heartbeat. */
+    public static final String AGENT_READY = "AgentReady";
+
+    /**
+     * Condition type: the member's pods serve, even if it is not Ready. Only False starts a
+     * failover. Absent until the member has been Ready once.
+     */
+    public static final String SERVING = "Serving";
 
     public MemberCluster {
         labels = Map.copyOf(labels);
@@ -125,7 +136,7 @@ public record MemberCluster(
      * @param allocatable the sum over its ready nodes
      * @param foreign what pods use that no placement accounts for
      * @param latency measured from inside this member to the others
-     * @param heartbeat when the member's agent was last heard of
+     * @param heartbeat the agent's latest heartbeat when {@code AgentReady} was last decided
      * @param unreachable members whose gateways do not answer this one's probes
      */
     public record Status(
@@ -210,7 +221,47 @@ public record MemberCluster(
         return ResourceKey.of(ResourceType.MEMBER_CLUSTERS, name.value());
     }
 
-    /** Whether the member answers and its heartbeat is fresh. */
+    /** The condition of this type, if the status has one. */
+    public Optional<Condition> condition(String type) {
+        return status.conditions().stream().filter(c -> c.type().equals(type)).findFirst();
+    }
+
+    /** Returns true if the agent's heartbeat is fresh. */
+    public boolean isAgentReady() {
+        return condition(AGENT_READY).filter(Condition::isTrue).isPresent();
+    }
+
+    /** Returns true if the member has been Ready at any time since it joined. */
+    public boolean wasEverReady() {
+        return isReady() || condition(SERVING).isPresent();
+    }
+
+    /** The time since which the member has been fit for traffic; empty if it is not. */
+    public Optional<Instant> servingSince() {
+        return condition(SERVING)
+                .filter(Condition::isTrue)
+                .map(Condition::lastTransitionTime)
+                .or(this::readySince);
+    }
+
+    /** Returns true if the member is Ready, or other evidence shows that its pods serve. */
+    public boolean isServing() {
+        return isReady() || condition(SERVING).filter(Condition::isTrue).isPresent();
+    }
+
+    /**
+     * The time from which tolerations of {@link Taint#UNREACHABLE} count. Empty while the member
+     * serves, and while failover is suspended.
+     */
+    public Optional<Instant> lostSince() {
+        Optional<Condition> serving = condition(SERVING);
+        return isReady() || serving.isEmpty()
+                ? notReadySince()
+                : serving.filter(c -> c.status().equals("False"))
+                        .map(Condition::lastTransitionTime);
+    }
+
+    /** Returns true if the control cluster can observe and change the member. */
     public boolean isReady() {
         return status.conditions().stream().anyMatch(c -> c.type().equals(READY) && c.isTrue());
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * A cluster that is not ready takes nothing new. What is there stays until the toleration of {@code
- * portolan.dev/unreachable} has run out, counted from the condition's transition.
+ * portolan.dev/unreachable} has run out, counted from {@link MemberCluster#lostSince}.
  */
 public final class ReadinessFilter implements Filter {
     @Override
@@ -36,6 +36,12 @@ public final class ReadinessFilter implements Filter {
             return member.name() + " has not reported that it is ready";
         }
         String away = member.name() + " has not been ready since " + since.get();
+        if (member.lostSince().isEmpty()) {
+            return away
+                    + member.condition(MemberCluster.SERVING)
+                            .map(serving -> "; " + serving.message())
+                            .orElse("");
+        }
         return leavesAt(scene, cluster)
                 .map(instant ->
                         scene.now().isBefore(instant)
@@ -48,9 +54,7 @@ public final class ReadinessFilter implements Filter {
     }
 
     private static Optional<Instant> leavesAt(Scene scene, int cluster) {
-        return scene.member(cluster)
-                .notReadySince()
-                .flatMap(since -> limit(scene).map(since::plus));
+        return scene.member(cluster).lostSince().flatMap(since -> limit(scene).map(since::plus));
     }
 
     private static Optional<Duration> limit(Scene scene) {

@@ -141,7 +141,7 @@ spec:
                       p99Millis: {type: number, format: double, description: "Their 99th percentile, in milliseconds."}
                       samples: {type: integer, format: int32, description: How many probes that is.}
                       measuredAt: {type: string, format: date-time, description: When the last of them ended.}
-                heartbeat: {type: string, format: date-time, description: When the cluster's agent was last heard of.}
+                heartbeat: {type: string, format: date-time, description: The agent's latest heartbeat when AgentReady was last decided. Ordinary heartbeats are not written.}
                 unreachable:
                   type: array
                   description: Members whose gateways do not answer this one's probes.

@@ -1,0 +1,63 @@
+package dev.portolan.members.observe;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.members.agent.AgentObjects;
+import dev.portolan.members.agent.AgentReport;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.LatencySample;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Parses and validates the agent's report ConfigMap. Pure. */
+final class AgentReportReader {
+    private AgentReportReader() {}
+
+    /**
+     * @param report the valid part of the report
+     * @param problem the last invalid part; empty if there is none
+     */
+    record Result(AgentReport report, String problem) {}
+
+    static Result read(Document configMap) {
+        List<LatencySample> samples = new ArrayList<>();
+        List<ClusterName> unreachable = new ArrayList<>();
+        String problem = "";
+        try {
+            for (JsonNode entry : entries(configMap, AgentObjects.LATENCY_KEY)) {
+                LatencySample sample = Json.read(entry, LatencySample.class);
+                if (isPossible(sample)) {
+                    samples.add(sample);
+                } else {
+                    problem =
+                            "latency to %s cannot be %s ms (p99 %s ms)"
+                                    .formatted(sample.to(), sample.p50Millis(), sample.p99Millis());
+                }
+            }
+            for (JsonNode entry : entries(configMap, AgentObjects.UNREACHABLE_KEY)) {
+                unreachable.add(Json.read(entry, ClusterName.class));
+            }
+            return new Result(new AgentReport(samples, unreachable), problem);
+        } catch (JsonProcessingException | RuntimeException e) {
+            return new Result(
+                    AgentReport.NOTHING, "the agent's report does not parse: " + e.getMessage());
+        }
+    }
+
+    private static JsonNode entries(Document configMap, String key) throws JsonProcessingException {
+        String json = configMap.text("data", key);
+        return Json.mapper().readTree(json.isEmpty() ? "[]" : json);
+    }
+
+    private static boolean isPossible(LatencySample sample) {
+        return Double.isFinite(sample.p50Millis())
+                && Double.isFinite(sample.p99Millis())
+                && sample.p50Millis() >= 0
+                && sample.p99Millis() >= sample.p50Millis()
+                && sample.samples() > 0;
+    }
+}

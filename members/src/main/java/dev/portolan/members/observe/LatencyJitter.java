@@ -1,0 +1,39 @@
+package dev.portolan.members.observe;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.LatencySample;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Filters out changes of latency that are too small to change a decision. Pure. */
+public final class LatencyJitter {
+    /**
+     * A median that moves by less than this share of itself, or by less than this time, is jitter.
+     */
+    private static final double JITTER_SHARE = 0.10;
+
+    private static final double JITTER_MILLIS = 0.5;
+
+    private LatencyJitter() {}
+
+    /** Returns the new samples, each replaced by its predecessor if they differ only by jitter. */
+    public static List<LatencySample> filter(List<LatencySample> before, List<LatencySample> now) {
+        Map<ClusterName, LatencySample> known = new HashMap<>();
+        before.forEach(sample -> known.put(sample.to(), sample));
+        return now.stream()
+                .map(sample -> {
+                    LatencySample stored = known.get(sample.to());
+                    return stored != null && isJitter(stored.p50Millis(), sample.p50Millis())
+                            ? stored
+                            : sample;
+                })
+                .toList();
+    }
+
+    private static boolean isJitter(double stored, double now) {
+        double moved = Math.abs(stored - now);
+        return moved < JITTER_MILLIS || moved < JITTER_SHARE * stored;
+    }
+}

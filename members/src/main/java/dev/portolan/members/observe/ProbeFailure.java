@@ -1,0 +1,90 @@
+package dev.portolan.members.observe;
+
+import dev.portolan.members.connect.MemberApi;
+import dev.portolan.model.cluster.MemberException;
+
+import java.security.cert.CertificateException;
+
+/**
+ * The reason why one probe found a member unusable.
+ *
+ * @param detail the member's own words, or those of the network stack
+ */
+record ProbeFailure(Reason reason, String detail) {
+    /** The reasons of the condition {@code Ready=False}, each with its remedy. */
+    enum Reason {
+        Unreachable(
+                Contact.NONE,
+                "check that the member is up and that the control nodes can reach its API server"),
+        InvalidResponse(
+                Contact.NONE,
+                "check that the endpoint is a Kubernetes API server, and any proxy in front of it"),
+        NoReadyNodes(Contact.NONE, "check the member's nodes with `kubectl describe nodes`"),
+        ApiFailing(
+                Contact.REFUSING,
+                "check the member's API server and etcd with `kubectl get --raw"
+                        + " '/readyz?verbose'`"),
+        Throttled(
+                Contact.REFUSING,
+                "lower the load on the member's API server, or give Portolan a FlowSchema of higher"
+                        + " priority"),
+        CredentialsInvalid(
+                Contact.REFUSING,
+                "run `portolan join` again, or update the Secret in spec.credentialsRef"),
+        Forbidden(Contact.REFUSING, "grant the missing right, or run `portolan join` again");
+
+        final Contact contact;
+        private final String remedy;
+
+        Reason(Contact contact, String remedy) {
+            this.contact = contact;
+            this.remedy = remedy;
+        }
+    }
+
+    /** Classifies an answer other than the expected one. */
+    static ProbeFailure of(MemberApi.Answer answer) {
+        return of(answer.code(), answer.body().kind().equals("Status"), answer.message());
+    }
+
+    /**
+     * Classifies an HTTP status code.
+     *
+     * @param fromKubernetes whether the body was a Kubernetes {@code Status}; a load balancer in
+     *     front of a dead member answers 503 too, but without one
+     */
+    static ProbeFailure of(int code, boolean fromKubernetes, String detail) {
+        Reason reason =
+                switch (code) {
+                    case 401 -> Reason.CredentialsInvalid;
+                    case 403 -> Reason.Forbidden;
+                    case 429 -> Reason.Throttled;
+                    default -> fromKubernetes ? Reason.ApiFailing : Reason.InvalidResponse;
+                };
+        return new ProbeFailure(reason, detail);
+    }
+
+    /** Classifies a request that failed. */
+    static ProbeFailure of(MemberException failure) {
+        String detail = String.valueOf(failure.getMessage());
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return new ProbeFailure(
+                        Reason.CredentialsInvalid,
+                        "the member's certificate is not trusted: " + detail);
+            }
+        }
+        boolean answered = failure.reason() != MemberException.Reason.UNREACHABLE;
+        return new ProbeFailure(answered ? Reason.ApiFailing : Reason.Unreachable, detail);
+    }
+
+    /** Returns true if only a change of credentials or rights ends the failure. */
+    boolean isAboutAccess() {
+        return reason == Reason.CredentialsInvalid || reason == Reason.Forbidden;
+    }
+
+    /** The condition's message: the detail and the remedy. */
+    String message() {
+        return detail + "; " + reason.remedy;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.portolan.members.report;
+
+import dev.portolan.members.MembersOptions;
+import dev.portolan.members.agent.AgentReport;
+import dev.portolan.members.observe.Contact;
+import dev.portolan.members.observe.MemberView;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.resource.Condition;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides each member's {@code Serving} condition, which tells a dead member from one that only the
+ * control cluster cannot use. Pure; one instance describes the fleet at one moment.
+ *
+ * <p>True keeps workloads and traffic on the member. Unknown keeps its workloads. False starts the
+ * failover, and only a Ready member turns True again: its endpoints are stale, and a flapping
+ * member must not restart the tolerations each time it answers.
+ */
+final class ServingRule {
+    /** Members lost within this many timeouts of each other count as lost at once. */
+    private static final int AT_ONCE_TIMEOUTS = 4;
+
+    private final Collection<MemberCluster> members;
+    private final Map<ClusterName, MemberView> views;
+    private final Duration atOnce;
+    private final Instant now;
+
+    /**
+     * @param members as stored; their status stands in for views that a new leader still lacks
+     */
+    ServingRule(
+            Collection<MemberCluster> members,
+            Map<ClusterName, MemberView> views,
+            MembersOptions options,
+            Instant now) {
+        this.members = members;
+        this.views = views;
+        this.atOnce = options.heartbeatTimeout().multipliedBy(AT_ONCE_TIMEOUTS);
+        this.now = now;
+    }
+
+    /** Returns the member's condition, or empty if it has never been Ready. */
+    Optional<Condition> condition(MemberCluster member, MemberView.Health health) {
+        if (health.ready().orElse(false)) {
+            return of("True", "MemberReady", "the member is Ready");
+        }
+        Optional<Condition> before = member.condition(MemberCluster.SERVING);
+        if (!member.wasEverReady()
+                || health.contact() == Contact.ANSWERING
+                || member.lostSince().isPresent()) {
+            return before;
+        }
+        if (health.contact() == Contact.REFUSING) {
+            return of(
+                    "True",
+                    "ApiServerAlive",
+                    "the API server refuses requests, so the member is up; workloads and traffic"
+                            + " stay");
+        }
+        if (members.stream().anyMatch(peer -> reaches(peer, member.name()))) {
+            return of(
+                    "True",
+                    "ReachedByPeers",
+                    "the agents of other members still reach it; workloads and traffic stay");
+        }
+        if (health.contact() == Contact.NOT_PROBED) {
+            return of(
+                    "Unknown",
+                    "NotProbed",
+                    "the member cannot be probed (see the condition Ready); workloads stay");
+        }
+        return massOutage(member)
+                .or(() ->
+                        of(
+                                "False",
+                                "MemberLost",
+                                "neither the control cluster nor another member's agent finds it"
+                                        + " alive; workloads move when their toleration of "
+                                        + Taint.UNREACHABLE
+                                        + " ends"));
+    }
+
+    /** Returns true if a peer's live agent has measured the target and has not lost it since. */
+    private boolean reaches(MemberCluster peer, ClusterName target) {
+        MemberView view = views.get(peer.name());
+        boolean live =
+                (view == null || view.health().ready().isEmpty())
+                        ? peer.isReady() && peer.isAgentReady()
+                        : view.isReady() && view.health().agent().isReady();
+        AgentReport report =
+                view == null || view.report().equals(AgentReport.NOTHING)
+                        ? new AgentReport(peer.status().latency(), peer.status().unreachable())
+                        : view.report();
+        return live
+                && !report.unreachable().contains(target)
+                && report.latency().stream().anyMatch(sample -> sample.to().equals(target));
+    }
+
+    /** Members lost long before this one do not count, or they would suspend failover for good. */
+    private Optional<Condition> massOutage(MemberCluster member) {
+        Instant earliest = member.notReadySince().orElse(now).minus(atOnce);
+        List<MemberCluster> counted =
+                members.stream()
+                        .filter(MemberCluster::wasEverReady)
+                        .filter(other -> other.notReadySince().orElse(now).isAfter(earliest))
+                        .toList();
+        long lost = counted.stream().filter(this::looksLost).count();
+        if (lost < 2 || 2 * lost <= counted.size()) {
+            return Optional.empty();
+        }
+        return of(
+                "Unknown",
+                "MostMembersLost",
+                lost
+                        + " of "
+                        + counted.size()
+                        + " members look lost at once, which may be a fault in the control"
+                        + " cluster's network, so nothing moves; if the member is really down, run"
+                        + " `portolan drain "
+                        + member.name()
+                        + "`");
+    }
+
+    /** One failed probe counts, because the members of one outage time out seconds apart. */
+    private boolean looksLost(MemberCluster member) {
+        MemberView view = views.get(member.name());
+        if (view == null) {
+            return !member.isReady();
+        }
+        return view.health().contact() == Contact.NONE
+                || !view.health().ready().orElse(member.isReady());
+    }
+
+    private Optional<Condition> of(String status, String reason, String message) {
+        return Optional.of(new Condition(MemberCluster.SERVING, status, reason, message, now));
+    }
+}
