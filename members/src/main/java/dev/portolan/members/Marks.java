@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** What Portolan writes on objects inside members, and how it is read back. */
 public final class Marks {
@@ -32,11 +33,6 @@ public final class Marks {
      */
     public static final String CONTENT = "portolan.dev/content";
 
-    /**
-     * Annotation that a member's operator sets to {@code "true"}: this object may be taken over.
-     */
-    public static final String ADOPT = "portolan.dev/adopt";
-
     /** Annotation of exports and services: how they are answered. */
     public static final String ANSWER = "portolan.dev/answer";
 
@@ -48,11 +44,24 @@ public final class Marks {
     /** The server-side apply field manager. */
     public static final String FIELD_MANAGER = "portolan";
 
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+
     private Marks() {}
 
     /** Whether {@code object} carries the label of this federation. */
     public static boolean isOurs(Document object, FederationUid federation) {
-        return federation.value().equals(object.labels().get(FEDERATION));
+        return federation.value().equals(object.text("metadata", "labels", FEDERATION));
+    }
+
+    /** Returns true if the object carries the label of a different federation. */
+    public static boolean isOfAnother(Document object, FederationUid federation) {
+        return object.has("metadata", "labels", FEDERATION) && !isOurs(object, federation);
+    }
+
+    /** Returns true if the labels agree. Terms and revisions compare only within a federation. */
+    public static boolean sameFederation(Document one, Document other) {
+        return one.text("metadata", "labels", FEDERATION)
+                .equals(other.text("metadata", "labels", FEDERATION));
     }
 
     /** The revision that was applied; empty where there is none or it is not a number. */
@@ -85,11 +94,11 @@ public final class Marks {
 
     /** The digest of what was applied, or an empty string. */
     public static String content(Document object) {
-        return object.annotations().getOrDefault(CONTENT, "");
+        return object.text("metadata", "annotations", CONTENT);
     }
 
     private static Optional<Long> number(Document object, String annotation) {
-        String text = object.annotations().getOrDefault(annotation, "");
-        return text.matches("\\d{1,18}") ? Optional.of(Long.valueOf(text)) : Optional.empty();
+        String text = object.text("metadata", "annotations", annotation);
+        return NUMBER.matcher(text).matches() ? Optional.of(Long.valueOf(text)) : Optional.empty();
     }
 }

@@ -15,6 +15,7 @@ import dev.portolan.members.observe.MemberProber;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.report.FederationPicture;
 import dev.portolan.members.report.PictureSource;
+import dev.portolan.model.cluster.Adoption;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.control.EventSink;
@@ -85,7 +86,7 @@ final class MemberSession implements AutoCloseable {
                         connection, board, observer, options, clock, this::stored, this::tell);
         applier =
                 new ManifestApplier(
-                        connection, federation, options, leadership, clock, this::notApplied);
+                        connection, federation, options, leadership, clock, this::recordEvent);
     }
 
     MemberConnection connection() {
@@ -176,21 +177,24 @@ final class MemberSession implements AutoCloseable {
                     && view.health().acceptsWrites()
                     && view.observed()
                     && member != null) {
-                Map<ResourceKey, String> problems =
-                        applier.pass(worldOf(picture, member.cluster(), view));
+                Map<ResourceKey, String> problems = applier.pass(worldOf(picture, member, view));
                 board.setProblems(connection.member(), problems);
             }
         }
     }
 
-    private World worldOf(FederationPicture picture, MemberCluster member, MemberView view) {
+    private World worldOf(
+            FederationPicture picture, FederationPicture.Member stored, MemberView view) {
+        MemberCluster member = stored.cluster();
         return new World(
                 member.name(),
                 member.spec().storageClasses(),
                 picture.intents(),
                 derived(picture, member, view),
                 view.carried(),
-                board.copies());
+                board.copies(),
+                view.facts(),
+                Adoption.isAllowedBy(stored.object().content()));
     }
 
     private Map<ResourceKey, Document> derived(
@@ -241,12 +245,13 @@ final class MemberSession implements AutoCloseable {
                 .map(FederationPicture.Member::cluster);
     }
 
-    private void notApplied(ResourceKey key, String message) {
+    private void recordEvent(
+            ResourceKey key, EventSink.Severity severity, String reason, String message) {
         var intent = pictures.get().intents().byKey().get(key);
         if (intent != null) {
-            events.record(intent.template(), EventSink.Severity.Warning, "NotApplied", message);
+            events.record(intent.template(), severity, reason, message);
         } else {
-            warn("NotApplied", key + ": " + message);
+            tell(severity, reason, key + ": " + message);
         }
     }
 

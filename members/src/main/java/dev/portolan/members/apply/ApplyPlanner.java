@@ -8,6 +8,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +22,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Decides what one member is sent and what it loses. Pure. */
+/** Decides what one member is sent and what it loses. Deterministic; for one thread. */
 final class ApplyPlanner {
-    private final FederationUid federation;
+    private final BodyCache bodies;
 
     ApplyPlanner(FederationUid federation) {
-        this.federation = federation;
+        this.bodies = new BodyCache(federation);
     }
 
     /**
@@ -34,7 +35,9 @@ final class ApplyPlanner {
      *     they are no drift
      */
     ApplyPlan plan(World world, Map<ResourceKey, Set<String>> settled) {
-        Input input = new Input(world, settled);
+        bodies.startPass();
+        Input input = new Input(world, settled, new HashMap<>());
+        Set<Namespace> used = new HashSet<>();
         List<ApplyPlan.Apply> applies = new ArrayList<>();
         List<ResourceKey> deletes = new ArrayList<>();
         Map<ResourceKey, String> waiting = new HashMap<>();
@@ -50,14 +53,21 @@ final class ApplyPlanner {
                                     : 0;
                     boolean wanted = intent.shares().containsKey(input.world().member());
                     Document present = input.world().present().get(key);
-                    if (wanted) {
+                    if (present != null && JobRule.isObsolete(key, present, world)) {
+                        deletes.add(key);
+                        waiting.put(key, "replaces an earlier Job of the same name");
+                    } else if (wanted) {
+                        used.add(key.namespace());
                         sendOrWait(input, intent, replicas, present, applies, waiting);
-                    } else if (present != null && replicas > 0) {
+                    } else if (present != null
+                            && replicas > 0
+                            && !key.type().equals(ResourceType.JOBS)) {
                         leaving.add(key.namespace());
                         waiting.put(key, "leaves when its replicas elsewhere are ready");
                         difference(input, intent, replicas, present).ifPresent(applies::add);
                     }
                 });
+        used.forEach(namespace -> namespace(input, namespace).ifPresent(applies::add));
         input.world()
                 .derived()
                 .forEach((key, body) ->
@@ -79,10 +89,31 @@ final class ApplyPlanner {
                 Comparator.comparing((ResourceKey key) -> Tier.of(key.type()))
                         .thenComparing(Comparator.naturalOrder())
                         .reversed());
-        return new ApplyPlan(applies, deletes, waiting);
+        return new ApplyPlan(applies, deletes, waiting, input.baselines());
     }
 
-    private record Input(World world, Map<ResourceKey, Set<String>> settled) {}
+    private record Input(
+            World world,
+            Map<ResourceKey, Set<String>> settled,
+            Map<ResourceKey, Set<String>> baselines) {}
+
+    /**
+     * A Namespace follows its objects if it has labels or annotations to carry, or to take back.
+     */
+    private Optional<ApplyPlan.Apply> namespace(Input input, Namespace namespace) {
+        World world = input.world();
+        StoredObject template = world.intents().namespaces().get(namespace);
+        if (template == null) {
+            return Optional.empty();
+        }
+        Intent placed = world.intents().byKey().get(template.key());
+        Document present = world.present().get(template.key());
+        if ((placed != null && placed.shares().containsKey(world.member()))
+                || (present == null && TemplateBody.isBareNamespace(template.content()))) {
+            return Optional.empty();
+        }
+        return difference(input, new Intent(template, 0, Map.of()), 0, present);
+    }
 
     private void sendOrWait(
             Input input,
@@ -92,6 +123,20 @@ final class ApplyPlanner {
             List<ApplyPlan.Apply> applies,
             Map<ResourceKey, String> waiting) {
         ResourceKey key = intent.key();
+        MemberFacts facts = input.world().facts();
+        if (!facts.synced().contains(key.type()) && !facts.unwatchable().containsKey(key.type())) {
+            waiting.put(key, "waits for the member's list of " + key.type());
+            return;
+        }
+        if (present == null && key.type().equals(ResourceType.JOBS)) {
+            JobRule.reasonNotToStart(intent, input.world())
+                    .ifPresentOrElse(
+                            reason -> waiting.put(key, reason),
+                            () ->
+                                    difference(input, intent, replicas, null)
+                                            .ifPresent(applies::add));
+            return;
+        }
         Optional<ClusterName> before =
                 MoveRule.waitsFor(
                         intent,
@@ -124,46 +169,59 @@ final class ApplyPlanner {
 
     private Optional<ApplyPlan.Apply> difference(
             Input input, Intent intent, int replicas, @Nullable Document present) {
-        Document body =
-                intent.body(
-                        new StorageClassMap(input.world().storageClasses()), replicas, federation);
-        return difference(input, intent.key(), body, present);
+        World world = input.world();
+        // The digest of an autoscaled workload covers its share, so that scaling sends nothing.
+        int sent =
+                world.facts().autoscalers().containsKey(intent.key())
+                        ? intent.shares().getOrDefault(world.member(), replicas)
+                        : replicas;
+        return difference(
+                input, intent.key(), bodies.body(intent, world.storageClasses(), sent), present);
     }
 
     private static Optional<ApplyPlan.Apply> difference(
             Input input, ResourceKey key, Document body, @Nullable Document present) {
-        if (present == null) {
-            return Optional.of(new ApplyPlan.Apply(key, body, "new"));
-        }
+        boolean autoscaled =
+                input.world().facts().autoscalers().containsKey(key)
+                        && body.at("spec", "replicas").asInt() > 0;
+        Optional<String> reason =
+                present == null
+                        ? Optional.of("new")
+                        : change(input, key, body, present, autoscaled);
+        return reason.map(why ->
+                new ApplyPlan.Apply(key, body, why, Optional.ofNullable(present), autoscaled));
+    }
+
+    private static Optional<String> change(
+            Input input, ResourceKey key, Document body, Document present, boolean autoscaled) {
         if (!Marks.content(present).equals(Marks.content(body))) {
-            return Optional.of(new ApplyPlan.Apply(key, body, "changed"));
+            return Optional.of("changed");
         }
-        Set<String> drift = Drift.paths(lasting(body), present);
-        drift.removeAll(input.settled().getOrDefault(key, Set.of()));
+        Set<String> drift = Drift.paths(body, present);
+        Set<String> settled = input.settled().get(key);
+        if (settled != null) {
+            drift.removeAll(settled);
+        } else if (!drift.isEmpty()) {
+            Set<String> baseline = Drift.droppedZeros(body, present);
+            input.baselines().put(key, baseline);
+            drift.removeAll(baseline);
+        }
+        if (autoscaled) {
+            drift.remove(Drift.REPLICAS);
+        }
         return drift.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        new ApplyPlan.Apply(
-                                key,
-                                body,
-                                "was changed in the member at " + String.join(", ", drift)));
+                : Optional.of("was changed in the member at " + String.join(", ", drift));
     }
 
-    /**
-     * What can drift. The template's revision rises with every write of its status too, and members
-     * are read in the versions that they prefer: these alone send nothing.
-     */
-    static Document lasting(Document body) {
-        return body.edit(root -> {
-            root.remove("apiVersion");
-            root.withObject("/metadata/annotations").remove(Marks.REVISION);
-        });
-    }
-
-    /** Why an object that no placement asks for stays for now; empty where it goes. */
+    /** Returns the reason to keep an object that no placement asks for, or empty to delete it. */
     private static Optional<String> orphan(Input input, ResourceKey key, Set<Namespace> leaving) {
-        if (key.type().equals(ResourceType.NAMESPACES)) {
-            return Optional.of("namespaces are left to the member: others may use them");
+        if (ApplyGuard.isShared(key)) {
+            return Optional.of("is left to the member: others may use it");
+        }
+        Document present = input.world().present().get(key);
+        if (present != null && JobRule.isKept(key, present, input.world())) {
+            return Optional.of("has finished and stays until the Job is deleted");
         }
         if (key.type().equals(ResourceType.VOLUME_CLAIMS)
                 && input.world().intents().templateExists().test(key)) {

@@ -4,6 +4,7 @@ import dev.portolan.members.Marks;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What an applier does next: the plan, held against what has failed lately. Pure. */
+/** The state machine of an applier: combines the plan with backoff and recent writes. No I/O. */
 final class ApplyStep {
     private static final Duration WATCH_BEHIND = Duration.ofSeconds(5);
 
@@ -71,11 +72,19 @@ final class ApplyStep {
 
     record Look(World world) implements Input {}
 
-    record Applied(ApplyPlan.Apply apply, Document live) implements Input {}
+    /** The results of the writes of one tier. */
+    record Results(List<Result> results) implements Input {}
 
-    record Deleted(ResourceKey key) implements Input {}
+    sealed interface Result {}
 
-    record Failed(ResourceKey key, String content, String message) implements Input {}
+    record Applied(ApplyPlan.Apply apply, Document live) implements Result {}
+
+    record Deleted(ResourceKey key) implements Result {}
+
+    record Failed(ResourceKey key, String content, String message) implements Result {}
+
+    /** Ends every backoff, because a cause of failures may be gone. */
+    record RetryNow() implements Input {}
 
     sealed interface Effect {}
 
@@ -90,16 +99,31 @@ final class ApplyStep {
     Next step(State state, Input input, Instant now) {
         return switch (input) {
             case Look(World world) -> look(state, world, now);
-            case Applied(ApplyPlan.Apply apply, Document live) ->
-                    written(
-                            state,
-                            apply.key(),
-                            Optional.of(live),
-                            Drift.paths(ApplyPlanner.lasting(apply.body()), live),
-                            now);
-            case Deleted(ResourceKey key) -> written(state, key, Optional.empty(), Set.of(), now);
-            case Failed failed -> failed(state, failed, now);
+            case RetryNow() -> retryNow(state, now);
+            case Results(List<Result> results) -> record(state, results, now);
         };
+    }
+
+    /**
+     * Returns the failure of an apply that must not be tried. An object that cannot be watched
+     * could never be deleted again, and pods must not start before their namespace has its labels.
+     */
+    static Optional<Result> blocked(State state, ApplyPlan.Apply apply, World world) {
+        ResourceKey key = apply.key();
+        Failure namespace =
+                state.failures()
+                        .get(ResourceKey.of(ResourceType.NAMESPACES, key.namespace().name()));
+        return Optional.ofNullable(world.facts().unwatchable().get(key.type()))
+                .map(message -> world.member() + ": " + message)
+                .or(() ->
+                        Optional.ofNullable(namespace)
+                                .filter(_ -> !world.derived().containsKey(key))
+                                .map(failure ->
+                                        "waits for namespace "
+                                                + key.namespace()
+                                                + ": "
+                                                + failure.message()))
+                .map(message -> new Failed(key, Marks.content(apply.body()), message));
     }
 
     private Next look(State state, World seen, Instant now) {
@@ -120,6 +144,11 @@ final class ApplyStep {
         failures.keySet().retainAll(open);
         Map<ResourceKey, Set<String>> settled = new HashMap<>(state.settled());
         settled.keySet().retainAll(world.present().keySet());
+        settled.putAll(plan.baselines());
+        // Later differences are drift even if they look like a dropped zero value.
+        world.present().keySet().stream()
+                .filter(key -> !plan.waiting().containsKey(key))
+                .forEach(key -> settled.putIfAbsent(key, Set.of()));
         List<Effect> effects =
                 applies.isEmpty() && deletes.isEmpty()
                         ? List.of()
@@ -131,7 +160,9 @@ final class ApplyStep {
             Map.Entry<ResourceKey, Recent> entry, World seen, Instant now) {
         Optional<Document> shown = Optional.ofNullable(seen.present().get(entry.getKey()));
         boolean same =
-                shown.map(Marks::content).equals(entry.getValue().live().map(Marks::content));
+                shown.map(Marks::content).equals(entry.getValue().live().map(Marks::content))
+                        && shown.map(Document::uid)
+                                .equals(entry.getValue().live().map(Document::uid));
         return same || !now.isBefore(entry.getValue().until());
     }
 
@@ -152,37 +183,48 @@ final class ApplyStep {
                 || !now.isBefore(failure.again());
     }
 
-    private static Next written(
-            State state,
-            ResourceKey key,
-            Optional<Document> live,
-            Set<String> differing,
-            Instant now) {
+    private static Next retryNow(State state, Instant now) {
         Map<ResourceKey, Failure> failures = new HashMap<>(state.failures());
-        failures.remove(key);
-        Map<ResourceKey, Set<String>> settled = new HashMap<>(state.settled());
-        settled.put(key, differing);
-        Map<ResourceKey, Recent> recent = new HashMap<>(state.recent());
-        recent.put(key, new Recent(live, now.plus(WATCH_BEHIND)));
-        return new Next(new State(failures, state.waiting(), settled, recent), List.of());
+        failures.replaceAll((_, last) -> new Failure(0, now, last.content(), last.message()));
+        return new Next(
+                new State(failures, state.waiting(), state.settled(), state.recent()), List.of());
     }
 
-    private Next failed(State state, Failed failed, Instant now) {
-        Optional<Failure> before =
-                Optional.ofNullable(state.failures().get(failed.key()))
-                        .filter(failure -> failure.content().equals(failed.content()));
-        int attempts = before.map(Failure::attempts).orElse(0) + 1;
+    private Next record(State state, List<Result> results, Instant now) {
         Map<ResourceKey, Failure> failures = new HashMap<>(state.failures());
-        failures.put(
-                failed.key(),
-                new Failure(
-                        attempts, now.plus(backoff(attempts)), failed.content(), failed.message()));
+        Map<ResourceKey, Set<String>> settled = new HashMap<>(state.settled());
+        Map<ResourceKey, Recent> recent = new HashMap<>(state.recent());
         List<Effect> effects = new ArrayList<>();
-        if (before.isEmpty() || !before.get().message().equals(failed.message())) {
-            effects.add(new Report(failed.key(), failed.message()));
+        for (Result result : results) {
+            switch (result) {
+                case Applied(ApplyPlan.Apply apply, Document live) -> {
+                    Set<String> differing = Drift.paths(apply.body(), live);
+                    if (apply.autoscaled()) {
+                        differing.remove(Drift.REPLICAS);
+                    }
+                    failures.remove(apply.key());
+                    settled.put(apply.key(), differing);
+                    recent.put(apply.key(), new Recent(Optional.of(live), now.plus(WATCH_BEHIND)));
+                }
+                case Deleted(ResourceKey key) -> {
+                    failures.remove(key);
+                    recent.put(key, new Recent(Optional.empty(), now.plus(WATCH_BEHIND)));
+                }
+                case Failed(ResourceKey key, String content, String message) -> {
+                    Optional<Failure> before =
+                            Optional.ofNullable(failures.get(key))
+                                    .filter(last -> last.content().equals(content));
+                    int attempts = before.map(Failure::attempts).orElse(0) + 1;
+                    failures.put(
+                            key,
+                            new Failure(attempts, now.plus(backoff(attempts)), content, message));
+                    if (before.filter(last -> last.message().equals(message)).isEmpty()) {
+                        effects.add(new Report(key, message));
+                    }
+                }
+            }
         }
-        return new Next(
-                new State(failures, state.waiting(), state.settled(), state.recent()), effects);
+        return new Next(new State(failures, state.waiting(), settled, recent), effects);
     }
 
     private Duration backoff(int attempts) {

@@ -2,51 +2,73 @@ package dev.portolan.members.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.members.Marks;
 import dev.portolan.model.quantity.Quantity;
 import dev.portolan.model.resource.Document;
 
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
-/**
- * Where an object in a member differs from what it was sent: only fields that were sent count.
- * Pure.
- */
+/** Compares an object in a member with the body that was sent. Only sent fields count. Pure. */
 final class Drift {
-    private Drift() {}
+    static final String REPLICAS = "spec.replicas";
 
-    /** The paths that differ, as {@code spec.replicas}. */
+    /** A member is read in its preferred version, and a status write raises the revision. */
+    private static final Set<String> IGNORED =
+            Set.of("apiVersion", "metadata.annotations." + Marks.REVISION);
+
+    private final Set<String> paths = new TreeSet<>();
+    private final BiPredicate<JsonNode, JsonNode> counts;
+
+    private Drift(BiPredicate<JsonNode, JsonNode> counts) {
+        this.counts = counts;
+    }
+
+    /** Returns the paths that differ, such as {@code spec.replicas}, in a mutable set. */
     static Set<String> paths(Document sent, Document live) {
-        Set<String> paths = new TreeSet<>();
-        compare("", sent.node(), live.node(), paths);
+        return new Drift((_, _) -> true).between(sent, live);
+    }
+
+    /** Returns the paths at which the live object has a value, and a different one. */
+    static Set<String> conflicts(Document sent, Document live) {
+        return new Drift((_, theirs) -> !theirs.isMissingNode()).between(sent, live);
+    }
+
+    /**
+     * Returns the paths of zero values, such as {@code readOnly: false}, that the server dropped.
+     */
+    static Set<String> droppedZeros(Document sent, Document live) {
+        return new Drift((ours, theirs) ->
+                theirs.isMissingNode()
+                        && (ours.isBoolean() || ours.isNumber())
+                        && !ours.asBoolean())
+                .between(sent, live);
+    }
+
+    private Set<String> between(Document sent, Document live) {
+        compare("", sent.node(), live.node());
+        paths.removeAll(IGNORED);
         return paths;
     }
 
-    private static void compare(String path, JsonNode sent, JsonNode live, Set<String> paths) {
+    private void compare(String path, JsonNode sent, JsonNode live) {
+        if (sent.isNull() || sent.equals(live)) {
+            return;
+        }
         if (sent.isObject()) {
             for (Map.Entry<String, JsonNode> field : sent.properties()) {
                 String child = path.isEmpty() ? field.getKey() : path + "." + field.getKey();
-                compare(child, field.getValue(), live.path(field.getKey()), paths);
+                compare(child, field.getValue(), live.path(field.getKey()));
             }
-        } else if (sent.isArray()) {
-            compareArrays(path, sent, live, paths);
-        } else if (!sent.isNull() && !sameScalar(sent.asText(), live.asText())) {
+        } else if (sent.isArray() && sent.size() <= live.size()) {
+            for (int i = 0; i < sent.size(); i++) {
+                compare(path + "[" + i + "]", sent.get(i), live.path(i));
+            }
+        } else if ((sent.isArray() || !sameScalar(sent.asText(), live.asText()))
+                && counts.test(sent, live)) {
             paths.add(path);
-        }
-    }
-
-    private static void compareArrays(
-            String path, JsonNode sent, JsonNode live, Set<String> paths) {
-        if (sent.size() > live.size()) {
-            paths.add(path);
-            return;
-        }
-        Iterator<JsonNode> actual = live.elements();
-        int index = 0;
-        for (JsonNode element : sent) {
-            compare(path + "[" + index++ + "]", element, actual.next(), paths);
         }
     }
 

@@ -36,6 +36,11 @@ public record Intent(StoredObject template, int asked, Map<ClusterName, Integer>
         return template.key();
     }
 
+    /** Returns true if the copy was made from an earlier template of the same name. */
+    public boolean isNewerThan(Document copy) {
+        return Marks.revision(copy).filter(template.created()::isAfter).isPresent();
+    }
+
     /** Whether its pods are what a placement divides. */
     public boolean isWorkload() {
         return isWorkload(key().type());

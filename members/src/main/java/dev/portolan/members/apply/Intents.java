@@ -6,6 +6,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.Reservation;
 
@@ -13,19 +14,31 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * What all members together should have by the placements in force. Immutable.
  *
  * @param byKey templates that are placed, or follow something that is
  * @param templateExists whether a template is there, placed or not
+ * @param namespaces the Namespace objects of the templates in {@code byKey}
  */
-public record Intents(Map<ResourceKey, Intent> byKey, Predicate<ResourceKey> templateExists) {
+public record Intents(
+        Map<ResourceKey, Intent> byKey,
+        Predicate<ResourceKey> templateExists,
+        Map<Namespace, StoredObject> namespaces) {
     public Intents {
         byKey = Map.copyOf(byKey);
+        namespaces = Map.copyOf(namespaces);
+    }
+
+    /** Intents whose namespaces have no objects of their own. */
+    public Intents(Map<ResourceKey, Intent> byKey, Predicate<ResourceKey> templateExists) {
+        this(byKey, templateExists, Map.of());
     }
 
     /**
@@ -58,7 +71,15 @@ public record Intents(Map<ResourceKey, Intent> byKey, Predicate<ResourceKey> tem
             }
         }
         byKey.keySet().removeIf(key -> key.namespace().equals(Namespace.SYSTEM));
-        return new Intents(byKey, key -> templates.apply(key).isPresent());
+        Map<Namespace, StoredObject> namespaces = new HashMap<>();
+        byKey.keySet().stream()
+                .map(ResourceKey::namespace)
+                .distinct()
+                .forEach(namespace ->
+                        templates
+                                .apply(ResourceKey.of(ResourceType.NAMESPACES, namespace.name()))
+                                .ifPresent(found -> namespaces.put(namespace, found)));
+        return new Intents(byKey, key -> templates.apply(key).isPresent(), namespaces);
     }
 
     /**
@@ -67,6 +88,11 @@ public record Intents(Map<ResourceKey, Intent> byKey, Predicate<ResourceKey> tem
      */
     private static int asked(Placement placement) {
         return placement.status().preempted() > 0 ? 0 : placement.spec().replicas();
+    }
+
+    /** Returns the types of all placed objects. A member may hold leftovers of any of them. */
+    public Set<ResourceType> types() {
+        return byKey.keySet().stream().map(ResourceKey::type).collect(Collectors.toSet());
     }
 
     /** The key of the object that a placement places. */

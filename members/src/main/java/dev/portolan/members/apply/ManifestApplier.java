@@ -5,6 +5,7 @@ import dev.portolan.members.Marks;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.control.EventSink;
 import dev.portolan.model.control.Leadership;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
@@ -25,7 +26,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
-import java.util.function.BiConsumer;
 
 /**
  * Carries out one member's plans, a pass at a time: what differs is sent or removed, tier by tier,
@@ -40,27 +40,32 @@ public final class ManifestApplier implements AutoCloseable {
     private final Leadership leadership;
     private final InstantSource clock;
     private final ApplyStep step;
-    private final BiConsumer<ResourceKey, String> reporter;
+    private final Events events;
     private final Semaphore slots;
     private final ExecutorService writes =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("apply-", 0).factory());
     private ApplyStep.State state = ApplyStep.State.EMPTY;
+    private MemberFacts lastFacts = MemberFacts.NONE;
+    private boolean wasAdopting;
+    private Map<ResourceKey, String> announcedAutoscalers = Map.of();
 
-    /**
-     * @param reporter told once of each object that cannot be applied, and why
-     */
+    /** Receives each event about an object once, until its message changes. */
+    public interface Events {
+        void record(ResourceKey key, EventSink.Severity severity, String reason, String message);
+    }
+
     public ManifestApplier(
             MemberConnection connection,
             FederationUid federation,
             MembersOptions options,
             Leadership leadership,
             InstantSource clock,
-            BiConsumer<ResourceKey, String> reporter) {
+            Events events) {
         this.connection = connection;
         this.federation = federation;
         this.leadership = leadership;
         this.clock = clock;
-        this.reporter = reporter;
+        this.events = events;
         this.slots = new Semaphore(options.concurrentRequests());
         this.step = new ApplyStep(new ApplyPlanner(federation), options);
     }
@@ -72,14 +77,13 @@ public final class ManifestApplier implements AutoCloseable {
      * @throws InterruptedException when the loop is to end
      */
     public Map<ResourceKey, String> pass(World world) throws InterruptedException {
-        for (ApplyStep.Effect effect : take(new ApplyStep.Look(world))) {
-            switch (effect) {
-                case ApplyStep.CarryOut(List<ApplyPlan.Apply> applies, List<ResourceKey> deletes) ->
-                        carryOut(applies, deletes);
-                case ApplyStep.Report(ResourceKey key, String message) ->
-                        reporter.accept(key, message);
-            }
+        if (world.adopting() != wasAdopting || !world.facts().synced().equals(lastFacts.synced())) {
+            take(new ApplyStep.RetryNow(), world);
         }
+        wasAdopting = world.adopting();
+        lastFacts = world.facts();
+        announceAutoscalers(world);
+        take(new ApplyStep.Look(world), world);
         Map<ResourceKey, String> problems = new HashMap<>(state.waiting());
         state.failures().forEach((key, failure) -> problems.put(key, failure.message()));
         return problems;
@@ -90,36 +94,65 @@ public final class ManifestApplier implements AutoCloseable {
         return !state.failures().isEmpty();
     }
 
-    private List<ApplyStep.Effect> take(ApplyStep.Input input) {
+    private void announceAutoscalers(World world) {
+        Map<ResourceKey, String> current = new HashMap<>(world.facts().autoscalers());
+        current.keySet().retainAll(world.present().keySet());
+        current.keySet().retainAll(world.intents().byKey().keySet());
+        current.forEach((key, name) -> {
+            if (!name.equals(announcedAutoscalers.get(key))) {
+                events.record(
+                        key,
+                        EventSink.Severity.Normal,
+                        "ScaledByMember",
+                        "HorizontalPodAutoscaler %s in %s owns spec.replicas there; its replicas count against the member's capacity"
+                                .formatted(name, world.member()));
+            }
+        });
+        announcedAutoscalers = current;
+    }
+
+    private void take(ApplyStep.Input input, World world) throws InterruptedException {
         ApplyStep.Next next = step.step(state, input, clock.instant());
         state = next.state();
-        return next.effects();
+        for (ApplyStep.Effect effect : next.effects()) {
+            switch (effect) {
+                case ApplyStep.CarryOut plan -> carryOut(plan, world);
+                case ApplyStep.Report(ResourceKey key, String message) ->
+                        events.record(key, EventSink.Severity.Warning, "NotApplied", message);
+            }
+        }
     }
 
-    private void carryOut(List<ApplyPlan.Apply> applies, List<ResourceKey> deletes)
-            throws InterruptedException {
+    private void carryOut(ApplyStep.CarryOut plan, World world) throws InterruptedException {
         for (Tier tier : Tier.values()) {
-            List<Callable<ApplyStep.Input>> calls = new ArrayList<>();
-            applies.stream()
-                    .filter(apply -> Tier.of(apply.key().type()) == tier)
-                    .forEach(apply -> calls.add(() -> apply(apply)));
-            together(calls);
+            List<Callable<ApplyStep.Result>> calls = new ArrayList<>();
+            for (ApplyPlan.Apply apply : plan.applies()) {
+                if (Tier.of(apply.key().type()) == tier) {
+                    Optional<ApplyStep.Result> blocked = ApplyStep.blocked(state, apply, world);
+                    calls.add(() -> blocked.orElseGet(() -> apply(apply, world)));
+                }
+            }
+            together(calls, world);
         }
         for (Tier tier : List.of(Tier.values()).reversed()) {
-            List<Callable<ApplyStep.Input>> calls = new ArrayList<>();
-            deletes.stream()
+            List<Callable<ApplyStep.Result>> calls = new ArrayList<>();
+            plan.deletes().stream()
                     .filter(key -> Tier.of(key.type()) == tier)
-                    .forEach(key -> calls.add(() -> delete(key)));
-            together(calls);
+                    .forEach(key -> calls.add(() -> delete(key, world)));
+            together(calls, world);
         }
     }
 
-    private void together(List<Callable<ApplyStep.Input>> calls) throws InterruptedException {
-        List<Future<ApplyStep.Input>> pending = new ArrayList<>();
-        for (Callable<ApplyStep.Input> call : calls) {
+    private void together(List<Callable<ApplyStep.Result>> calls, World world)
+            throws InterruptedException {
+        if (calls.isEmpty()) {
+            return;
+        }
+        List<Future<ApplyStep.Result>> pending = new ArrayList<>();
+        for (Callable<ApplyStep.Result> call : calls) {
+            slots.acquire();
             pending.add(
                     writes.submit(() -> {
-                        slots.acquire();
                         try {
                             return call.call();
                         } finally {
@@ -127,21 +160,19 @@ public final class ManifestApplier implements AutoCloseable {
                         }
                     }));
         }
-        for (Future<ApplyStep.Input> result : pending) {
+        List<ApplyStep.Result> results = new ArrayList<>();
+        for (Future<ApplyStep.Result> result : pending) {
             try {
-                for (ApplyStep.Effect effect : take(result.get())) {
-                    if (effect instanceof ApplyStep.Report(ResourceKey key, String message)) {
-                        reporter.accept(key, message);
-                    }
-                }
+                results.add(result.get());
             } catch (ExecutionException e) {
                 throw new IllegalStateException(
-                        "a write to " + connection.member() + " broke", e.getCause());
+                        "a write to " + connection.member() + " failed unexpectedly", e.getCause());
             }
         }
+        take(new ApplyStep.Results(results), world);
     }
 
-    private ApplyStep.Input apply(ApplyPlan.Apply apply) {
+    private ApplyStep.Result apply(ApplyPlan.Apply apply, World world) {
         String content = Marks.content(apply.body());
         try {
             Optional<Term> term = leadership.leading();
@@ -150,7 +181,10 @@ public final class ManifestApplier implements AutoCloseable {
             }
             Document live =
                     connection.apply(
-                            apply.body(), term.get(), existing -> refusal(existing, apply.body()));
+                            apply.body(),
+                            apply.cached(),
+                            term.get(),
+                            new ApplyGuard(apply, world.adopting()));
             LOG.info(
                     "event=applied member={} object=\"{}\" why=\"{}\"",
                     connection.member(),
@@ -162,19 +196,13 @@ public final class ManifestApplier implements AutoCloseable {
         }
     }
 
-    private ApplyStep.Input delete(ResourceKey key) {
+    private ApplyStep.Result delete(ResourceKey key, World world) {
         try {
             Optional<Term> term = leadership.leading();
             if (term.isEmpty()) {
                 return new ApplyStep.Failed(key, "", "this node no longer leads");
             }
-            connection.delete(
-                    key,
-                    term.get(),
-                    existing ->
-                            Marks.isOurs(existing, federation)
-                                    ? Optional.empty()
-                                    : Optional.of("is no longer managed by this federation"));
+            connection.delete(key, term.get(), existing -> reasonToKeep(key, existing, world));
             LOG.info("event=deleted member={} object=\"{}\"", connection.member(), key);
             return new ApplyStep.Deleted(key);
         } catch (MemberException e) {
@@ -182,32 +210,13 @@ public final class ManifestApplier implements AutoCloseable {
         }
     }
 
-    /**
-     * Objects of nobody or of another federation are left alone, and nothing newer is written over.
-     */
-    private Optional<String> refusal(Document existing, Document body) {
-        boolean namespace = existing.kind().equals("Namespace");
-        boolean adoptable = "true".equals(existing.annotations().get(Marks.ADOPT));
-        if (!Marks.isOurs(existing, federation) && !namespace && !adoptable) {
-            String owner = existing.labels().get(Marks.FEDERATION);
-            return Optional.of(
-                    owner == null
-                            ? "exists and is not managed by this federation; annotate "
-                                    + Marks.ADOPT
-                                    + "=true to take it over"
-                            : "exists and belongs to federation "
-                                    + owner
-                                    + "; annotate "
-                                    + Marks.ADOPT
-                                    + "=true to take it over");
+    private Optional<String> reasonToKeep(ResourceKey key, Document existing, World world) {
+        if (!Marks.isOurs(existing, federation)) {
+            return Optional.of("is no longer managed by this federation");
         }
-        return Marks.revision(existing)
-                .filter(there -> Marks.revision(body).filter(there::isAfter).isPresent())
-                .map(there ->
-                        "the member has revision "
-                                + there
-                                + ", which is after "
-                                + Marks.revision(body).orElseThrow());
+        return JobRule.isKept(key, existing, world)
+                ? Optional.of("has just finished and is not deleted")
+                : Optional.empty();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.portolan.members.apply;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.model.resource.Document;
@@ -11,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A template as its author meant it: without what a server fills in. Pure. What a member's server
- * owns (cluster IPs, node ports, selectors of jobs, bound volumes, status) is never sent, so that
- * server-side apply does not claim it.
+ * A template as its author wrote it, without status and without the metadata that a server fills
+ * in. The control cluster allocates nothing, so a node port or a volume name is always the
+ * author's. Pure.
  */
 final class TemplateBody {
     private static final List<String> SERVER_METADATA =
@@ -54,11 +53,9 @@ final class TemplateBody {
                 removeAll(metadata, "annotations", SERVER_ANNOTATIONS);
             }
             switch (template.kind()) {
-                case "Service" -> service(root);
-                case "PersistentVolumeClaim" -> remove(root, "spec", "volumeName");
                 case "Job" -> job(root);
                 case "Secret" -> secret(root);
-                case "ServiceAccount" -> root.remove("secrets");
+
                 case "Namespace" -> remove(root, "spec", "finalizers");
                 default -> {
                     // nothing that a server owns
@@ -67,22 +64,17 @@ final class TemplateBody {
         });
     }
 
-    private static void service(ObjectNode root) {
-        if (!(root.path("spec") instanceof ObjectNode spec)) {
-            return;
-        }
-        if (!spec.path("clusterIP").asText().equals("None")) {
-            spec.remove(List.of("clusterIP", "clusterIPs"));
-        }
-        spec.remove("healthCheckNodePort");
-        for (JsonNode port : spec.path("ports")) {
-            if (port instanceof ObjectNode fields) {
-                fields.remove("nodePort");
-            }
-        }
+    /** Returns true if the author gave the Namespace neither labels nor annotations. */
+    static boolean isBareNamespace(Document namespace) {
+        return SERVER_ANNOTATIONS.containsAll(namespace.annotations().keySet())
+                && namespace.labels().keySet().stream()
+                        .allMatch("kubernetes.io/metadata.name"::equals);
     }
 
     private static void job(ObjectNode root) {
+        // The control cluster enforces the TTL. A member could delete the Job before its result is
+        // recorded, and a missing Job would be created again.
+        remove(root, "spec", "ttlSecondsAfterFinished");
         if (!(root.path("spec") instanceof ObjectNode spec)
                 || spec.path("manualSelector").asBoolean()) {
             return;

@@ -13,6 +13,7 @@ import java.util.Map;
  * @param derived what Portolan itself needs there, stamped
  * @param present what the member has with this federation's label
  * @param copies workloads' copies in all members that answer
+ * @param adopting whether objects of other federations may be taken over
  */
 public record World(
         ClusterName member,
@@ -20,7 +21,9 @@ public record World(
         Intents intents,
         Map<ResourceKey, Document> derived,
         Map<ResourceKey, Document> present,
-        Map<ResourceKey, Map<ClusterName, Copy>> copies) {
+        Map<ResourceKey, Map<ClusterName, Copy>> copies,
+        MemberFacts facts,
+        boolean adopting) {
     public World {
         storageClasses = Map.copyOf(storageClasses);
         derived = Map.copyOf(derived);
@@ -29,6 +32,7 @@ public record World(
     }
 
     World withPresent(Map<ResourceKey, Document> newPresent) {
-        return new World(member, storageClasses, intents, derived, newPresent, copies);
+        return new World(
+                member, storageClasses, intents, derived, newPresent, copies, facts, adopting);
     }
 }

@@ -149,7 +149,9 @@ public final class MemberApi {
 
     MemberException refused(String what, Answer answer) {
         return new MemberException(
-                member, MemberException.Reason.REFUSED, what + ": " + answer.message());
+                member,
+                MemberException.Reason.REFUSED,
+                what + ": " + Remedies.explain(answer.code(), answer.message()));
     }
 
     private HttpRequest request(
@@ -165,7 +167,7 @@ public final class MemberApi {
                         .uri((base.endsWith("/") ? base : base + "/") + path)
                         .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         builder.setHeader("Accept", accept);
-        String content = body == null ? null : body.toJson();
+        String content = body == null ? null : YamlSafeJson.of(body);
         return builder.method(method, contentType, content).build();
     }
 

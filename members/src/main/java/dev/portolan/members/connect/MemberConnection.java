@@ -35,6 +35,12 @@ public final class MemberConnection implements AutoCloseable {
     private static final String APPLY_QUERY =
             "?fieldManager=" + Marks.FIELD_MANAGER + "&force=true";
 
+    /**
+     * A resourceVersion that no object has. Server-side apply ignores it when it creates an object
+     * and answers 409 otherwise, so an object that appeared unnoticed is never overwritten.
+     */
+    private static final String ONLY_IF_ABSENT = Long.toString(Long.MAX_VALUE);
+
     private final ClusterName member;
     private final KubernetesClient client;
     private final MemberApi api;
@@ -131,35 +137,62 @@ public final class MemberConnection implements AutoCloseable {
         return api.list(resource.path(namespace.name(), ""), selector.toString(), resource);
     }
 
-    /** Looks at what is there before it is written over or removed. */
+    /** Inspects the live object before it is overwritten or deleted. */
     @FunctionalInterface
     public interface Guard {
         Guard NONE = existing -> Optional.empty();
 
-        /** Why it must be left alone; empty where it may be written. */
+        /** Returns the reason to leave the object alone, or empty if it may be written. */
         Optional<String> refusal(Document existing);
+
+        /**
+         * Returns the body to write over {@code existing}, with the values that the member owns.
+         */
+        default Document retain(Document body, Document existing) {
+            return body;
+        }
     }
 
     /**
      * @see dev.portolan.model.cluster.MemberPort#apply
      */
     public Document apply(Document object, Term term, Guard guard) {
+        ResourceKey key =
+                new ResourceKey(resource(object).type(), object.namespace(), object.name());
+        return apply(object, get(key), term, guard);
+    }
+
+    /**
+     * Applies an object in one request if {@code cached} is current. Otherwise the precondition
+     * fails, and the term and the guard are checked again on the live object.
+     *
+     * @param cached the object in the informer cache; empty if it is not there
+     */
+    public Document apply(Document object, Optional<Document> cached, Term term, Guard guard) {
         ApiCatalog.Resource resource = resource(object);
         String path = resource.path(object.namespace().name(), object.name());
-        String what = "apply " + object.kind() + " " + object.namespace() + "/" + object.name();
+        String what =
+                "apply "
+                        + object.kind()
+                        + " "
+                        + (resource.namespaced() ? object.namespace() + "/" : "")
+                        + object.name();
         if (resource.namespaced()) {
             ensureNamespace(object.namespace());
         }
         MemberApi.Answer answer = new MemberApi.Answer(409, Document.empty());
         for (int attempt = 0; attempt < CONFLICT_RETRIES; attempt++) {
-            Optional<Document> existing = read(path, what);
-            existing.ifPresent(found -> requireAllowed(found, term, guard, what));
+            Optional<Document> existing = attempt == 0 ? cached : read(path, what);
+            existing.filter(found -> Marks.sameFederation(found, object))
+                    .ifPresent(found -> requireTerm(found, term, what));
+            existing.ifPresent(found -> requireAllowed(found, guard));
+            Document body = existing.map(found -> guard.retain(object, found)).orElse(object);
             answer =
                     api.send(
                             "PATCH",
                             path + APPLY_QUERY,
                             "application/apply-patch+yaml",
-                            fenced(object, existing, term));
+                            fenced(body, existing, term));
             if (answer.isSuccess()) {
                 return object.has("status")
                         ? withStatus(path, object, answer.body(), what)
@@ -236,7 +269,8 @@ public final class MemberConnection implements AutoCloseable {
             if (existing.isEmpty() || existing.get().has("metadata", "deletionTimestamp")) {
                 return;
             }
-            requireAllowed(existing.get(), term, guard, what);
+            requireAllowed(existing.get(), guard);
+            requireTerm(existing.get(), term, what);
             answer = api.send("DELETE", path, "application/json", deleteOptions(existing.get()));
             if (answer.isSuccess() || answer.code() == 404) {
                 return;
@@ -295,7 +329,7 @@ public final class MemberConnection implements AutoCloseable {
                                 "discover " + path + ": is not there (HTTP 404)"));
     }
 
-    private void requireAllowed(Document existing, Term term, Guard guard, String what) {
+    private void requireTerm(Document existing, Term term, String what) {
         Optional<Term> other = Marks.term(existing);
         if (other.isPresent() && other.get().compareTo(term) > 0) {
             throw new MemberException(
@@ -307,6 +341,9 @@ public final class MemberConnection implements AutoCloseable {
                             + ", which is after "
                             + term.value());
         }
+    }
+
+    private void requireAllowed(Document existing, Guard guard) {
         Optional<String> refusal = guard.refusal(existing);
         if (refusal.isPresent()) {
             throw new MemberException(member, MemberException.Reason.REFUSED, refusal.get());
@@ -316,9 +353,11 @@ public final class MemberConnection implements AutoCloseable {
     private static Document fenced(Document object, Optional<Document> existing, Term term) {
         return object.edit(root -> {
             root.withObject("/metadata/annotations").put(Marks.TERM, Long.toString(term.value()));
-            existing.ifPresent(found ->
-                    root.withObject("/metadata")
-                            .put("resourceVersion", found.text("metadata", "resourceVersion")));
+            root.withObject("/metadata")
+                    .put(
+                            "resourceVersion",
+                            existing.map(found -> found.text("metadata", "resourceVersion"))
+                                    .orElse(ONLY_IF_ABSENT));
         });
     }
 
@@ -337,7 +376,7 @@ public final class MemberConnection implements AutoCloseable {
 
     private MemberException notServed(String what) {
         return new MemberException(
-                member, MemberException.Reason.REFUSED, "does not serve " + what);
+                member, MemberException.Reason.REFUSED, Remedies.notServed(what));
     }
 
     @Override

@@ -10,7 +10,6 @@ import dev.portolan.members.connect.Signal;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
 
@@ -101,7 +100,9 @@ public final class MemberObserver implements AutoCloseable {
     synchronized void connect() {
         EVERYTHING.forEach(type -> watch(type, Map.of(), true));
         watch(StockTaking.STORAGE_CAPACITIES, Map.of(), false);
-        LABELLED.forEach(type -> watch(type, ours(), true));
+        watch(ResourceType.AUTOSCALERS, Map.of(), false);
+        watch(ResourceType.CRON_JOBS, Map.of(), false);
+        LABELLED.forEach(type -> watch(type, ours(), false));
         connected = true;
     }
 
@@ -150,10 +151,7 @@ public final class MemberObserver implements AutoCloseable {
         if (!connected) {
             return false;
         }
-        context.intents().byKey().keySet().stream()
-                .map(ResourceKey::type)
-                .distinct()
-                .forEach(type -> watch(type, ours(), false));
+        context.intents().types().forEach(type -> watch(type, ours(), false));
         MemberSnapshot snapshot = watches.snapshot();
         if (!snapshot.synced()) {
             return false;

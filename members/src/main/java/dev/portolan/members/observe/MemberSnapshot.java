@@ -17,15 +17,24 @@ import java.util.Optional;
  * The objects of one member that are watched, at about one moment. Immutable.
  *
  * @param synced whether every watch has been filled once; before that, what is missing says nothing
+ * @param unwatchable types that cannot be listed, each with the reason and the remedy
  */
 public record MemberSnapshot(
-        Map<ResourceType, Map<ResourceKey, Document>> objects, boolean synced) {
+        Map<ResourceType, Map<ResourceKey, Document>> objects,
+        boolean synced,
+        Map<ResourceType, String> unwatchable) {
     public static final MemberSnapshot EMPTY = new MemberSnapshot(Map.of(), false);
 
     public MemberSnapshot {
         Map<ResourceType, Map<ResourceKey, Document>> copy = new HashMap<>();
         objects.forEach((type, byKey) -> copy.put(type, Map.copyOf(byKey)));
         objects = Map.copyOf(copy);
+        unwatchable = Map.copyOf(unwatchable);
+    }
+
+    /** A snapshot of a member that refuses no watch. */
+    public MemberSnapshot(Map<ResourceType, Map<ResourceKey, Document>> objects, boolean synced) {
+        this(objects, synced, Map.of());
     }
 
     public Collection<Document> all(ResourceType type) {

@@ -1,6 +1,7 @@
 package dev.portolan.members.observe;
 
 import dev.portolan.members.agent.AgentReport;
+import dev.portolan.members.apply.MemberFacts;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -31,7 +32,8 @@ public record MemberView(
         Map<ResourceKey, WorkloadReport> workloads,
         Map<ResourceKey, Document> carried,
         Map<ServiceRef, MemberService> services,
-        Map<ResourceKey, String> problems) {
+        Map<ResourceKey, String> problems,
+        MemberFacts facts) {
 
     public MemberView {
         namespaces = Set.copyOf(namespaces);
@@ -93,7 +95,8 @@ public record MemberView(
                 Map.of(),
                 Map.of(),
                 Map.of(),
-                Map.of());
+                Map.of(),
+                MemberFacts.NONE);
     }
 
     public boolean isReady() {
@@ -112,7 +115,8 @@ public record MemberView(
                 workloads,
                 carried,
                 services,
-                problems);
+                problems,
+                facts);
     }
 
     MemberView withReport(AgentReport newReport) {
@@ -127,7 +131,8 @@ public record MemberView(
                 workloads,
                 carried,
                 services,
-                problems);
+                problems,
+                facts);
     }
 
     MemberView withProblems(Map<ResourceKey, String> newProblems) {
@@ -142,7 +147,24 @@ public record MemberView(
                 workloads,
                 carried,
                 services,
-                newProblems);
+                newProblems,
+                facts);
+    }
+
+    MemberView withFacts(MemberFacts newFacts) {
+        return new MemberView(
+                member,
+                health,
+                inventory,
+                quarantined,
+                report,
+                observed,
+                namespaces,
+                workloads,
+                carried,
+                services,
+                problems,
+                newFacts);
     }
 
     MemberView withObservation(
@@ -164,6 +186,7 @@ public record MemberView(
                 newWorkloads,
                 newCarried,
                 newServices,
-                problems);
+                problems,
+                facts);
     }
 }

@@ -1,6 +1,7 @@
 package dev.portolan.members.observe;
 
 import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.Remedies;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -24,6 +26,7 @@ final class MemberWatches implements AutoCloseable {
 
     private final MemberConnection connection;
     private final Map<ResourceType, Entry> watches = new ConcurrentHashMap<>();
+    private final Set<ResourceType> requested = ConcurrentHashMap.newKeySet();
 
     MemberWatches(MemberConnection connection) {
         this.connection = connection;
@@ -36,6 +39,7 @@ final class MemberWatches implements AutoCloseable {
      * @param onChange called after every change; must not block
      */
     void watch(ResourceType type, ResourceWatch.Scope scope, boolean required, Runnable onChange) {
+        requested.add(type);
         if (watches.containsKey(type)) {
             return;
         }
@@ -59,12 +63,29 @@ final class MemberWatches implements AutoCloseable {
         });
     }
 
-    /** Copies all caches. */
+    /** Copies the complete caches, and explains those that the member refuses to fill. */
     MemberSnapshot snapshot() {
         Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
-        watches.forEach((type, entry) -> objects.put(type, entry.watch().objects()));
+        Map<ResourceType, String> unwatchable = new HashMap<>();
         boolean synced = !watches.isEmpty() && watches.values().stream().allMatch(Entry::isSettled);
-        return new MemberSnapshot(objects, synced);
+        for (ResourceType type : requested) {
+            Entry entry = watches.get(type);
+            if (entry == null) {
+                unwatchable.put(type, Remedies.notServed(type.toString()));
+            } else if (entry.watch().isSynced()) {
+                objects.put(type, entry.watch().objects());
+            } else {
+                entry.watch()
+                        .refusal()
+                        .ifPresent(refusal ->
+                                unwatchable.put(
+                                        type,
+                                        refusal.reason() == ProbeFailure.Reason.Forbidden
+                                                ? Remedies.explain(403, refusal.detail())
+                                                : refusal.message()));
+            }
+        }
+        return new MemberSnapshot(objects, synced, unwatchable);
     }
 
     /** Copies the cache of one type. */
@@ -86,5 +107,6 @@ final class MemberWatches implements AutoCloseable {
     public void close() {
         watches.values().forEach(entry -> entry.watch().stop());
         watches.clear();
+        requested.clear();
     }
 }

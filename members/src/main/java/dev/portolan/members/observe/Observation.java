@@ -2,6 +2,7 @@ package dev.portolan.members.observe;
 
 import dev.portolan.members.ExportTerms;
 import dev.portolan.members.FederationUid;
+import dev.portolan.members.Marks;
 import dev.portolan.members.apply.Intents;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
@@ -45,22 +46,33 @@ final class Observation {
                         snapshot,
                         input.version(),
                         input.apis(),
-                        root -> isPlaced(input.intents(), carried, snapshot, root));
+                        root ->
+                                isPlaced(input.intents(), carried, snapshot, root)
+                                        || isAdoptable(input, root));
         Set<Namespace> namespaces = new HashSet<>();
         snapshot.all(ResourceType.NAMESPACES).stream()
                 .filter(namespace -> !namespace.has("metadata", "deletionTimestamp"))
                 .forEach(namespace -> namespaces.add(Namespace.of(namespace.name())));
         return before.withObservation(
-                inventory,
-                namespaces,
-                workloads(snapshot, carried, input.intents()),
-                carried,
-                ServiceReports.of(
-                        input.member(),
-                        snapshot,
-                        input.exports(),
-                        input.gateway(),
-                        input.federation()));
+                        inventory,
+                        namespaces,
+                        workloads(snapshot, carried, input.intents()),
+                        carried,
+                        ServiceReports.of(
+                                input.member(),
+                                snapshot,
+                                input.exports(),
+                                input.gateway(),
+                                input.federation()))
+                .withFacts(MemberFactsReader.read(snapshot, input.federation()));
+    }
+
+    /** Pods that await adoption are not foreign load: their placement has to reserve their room. */
+    private static boolean isAdoptable(Input input, ResourceKey root) {
+        return input.snapshot()
+                .find(root)
+                .filter(workload -> Marks.isOfAnother(workload, input.federation()))
+                .isPresent();
     }
 
     /**

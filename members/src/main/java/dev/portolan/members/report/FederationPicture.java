@@ -36,6 +36,7 @@ import java.util.function.Function;
  * The federation's objects that the members' loops work from, read from this node's own copy at
  * about one revision. Immutable.
  *
+ * @param statusTemplates all objects of the types whose status is aggregated, placed or not
  * @param exports the federation's exports, each with its answer annotation or an empty string
  * @param externalNames the services that are of type ExternalName in a member
  * @param exported what there is to import
@@ -44,6 +45,7 @@ public record FederationPicture(
         Map<ClusterName, Member> members,
         Map<ResourceKey, Placed> placements,
         Intents intents,
+        List<StoredObject> statusTemplates,
         Map<ServiceRef, ExportTerms> exports,
         List<StoredObject> exportObjects,
         List<StoredObject> importObjects,
@@ -108,6 +110,7 @@ public record FederationPicture(
                 members,
                 placements,
                 intents,
+                TemplateStatus.TYPES.stream().flatMap(type -> all(store, type).stream()).toList(),
                 exports,
                 exportObjects,
                 all(store, ResourceType.SERVICE_IMPORTS),

@@ -3,8 +3,8 @@ package dev.portolan.members.report;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.Marks;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.apply.BodyCache;
 import dev.portolan.members.apply.Intent;
-import dev.portolan.members.apply.StorageClassMap;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.WorkloadReport;
 import dev.portolan.model.cluster.ClusterName;
@@ -18,20 +18,24 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/** Everything that the members' views change in the federation's objects. Pure. */
+/**
+ * Everything that the members' views change in the federation's objects. No I/O; for one thread.
+ */
 final class ReportPlanner {
-    private final FederationUid federation;
+    private final BodyCache bodies;
     private final MembersOptions options;
 
     ReportPlanner(FederationUid federation, MembersOptions options) {
-        this.federation = federation;
+        this.bodies = new BodyCache(federation);
         this.options = options;
     }
 
     /** Transactions in the order in which they are to be written: each all or nothing. */
     List<List<Write>> plan(
             FederationPicture picture, Map<ClusterName, MemberView> views, Instant now) {
+        bodies.startPass();
         List<List<Write>> transactions = new ArrayList<>();
         services(picture, views, now).forEach(write -> transactions.add(List.of(write)));
         var serving =
@@ -49,7 +53,11 @@ final class ReportPlanner {
                 .forEach((name, member) -> {
                     MemberView view = views.get(name);
                     if (view != null) {
-                        ClusterStatus.next(member.object().content(), view, serving, now)
+                        AdoptionStatus.next(
+                                        member.object().content(),
+                                        ClusterStatus.next(
+                                                member.object().content(), view, serving, now),
+                                        view)
                                 .ifPresent(changed ->
                                         transactions.add(
                                                 List.of(update(member.object(), changed))));
@@ -58,6 +66,10 @@ final class ReportPlanner {
         picture.placements()
                 .values()
                 .forEach(placed -> placement(picture, placed, views, now, transactions));
+        picture.statusTemplates()
+                .forEach(template ->
+                        templateStatus(picture, template, views, now)
+                                .ifPresent(write -> transactions.add(List.of(write))));
         imports(picture, now).forEach(write -> transactions.add(List.of(write)));
         return transactions;
     }
@@ -96,12 +108,22 @@ final class ReportPlanner {
                         upToDate,
                         now)
                 .ifPresent(changed -> transactions.add(List.of(update(placed.object(), changed))));
-        if (intent.isWorkload() && views.values().stream().anyMatch(MemberView::observed)) {
-            boolean everywhere = !upToDate.isEmpty() && !upToDate.containsValue(false);
-            TemplateStatus.next(intent.template().content(), intent.key(), views, everywhere, now)
-                    .ifPresent(changed ->
-                            transactions.add(List.of(update(intent.template(), changed))));
+    }
+
+    private Optional<Write> templateStatus(
+            FederationPicture picture,
+            StoredObject template,
+            Map<ClusterName, MemberView> views,
+            Instant now) {
+        Intent placed = picture.intents().byKey().get(template.key());
+        if (placed == null && !TemplateStatus.isAggregated(template.content())) {
+            return Optional.empty();
         }
+        Intent intent = placed == null ? new Intent(template, 0, Map.of()) : placed;
+        Map<ClusterName, Boolean> upToDate = upToDate(picture, intent, views);
+        boolean everywhere = !upToDate.isEmpty() && !upToDate.containsValue(false);
+        return TemplateStatus.next(new StatusInput(intent, views, everywhere, now))
+                .map(changed -> update(intent.template(), changed));
     }
 
     private Map<ClusterName, Boolean> upToDate(
@@ -123,12 +145,8 @@ final class ReportPlanner {
     }
 
     private String digest(Intent intent, FederationPicture.Member member, int replicas) {
-        Document body =
-                intent.body(
-                        new StorageClassMap(member.cluster().spec().storageClasses()),
-                        replicas,
-                        federation);
-        return Marks.content(body);
+        return Marks.content(
+                bodies.body(intent, member.cluster().spec().storageClasses(), replicas));
     }
 
     private static Write update(StoredObject before, Document after) {

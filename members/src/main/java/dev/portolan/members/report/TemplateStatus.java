@@ -1,137 +1,127 @@
 package dev.portolan.members.report;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.observe.MemberView;
-import dev.portolan.members.observe.WorkloadReport;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Condition;
+import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
-import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
- * A workload template's status: its members' added up, in the fields that its kind has, so that
- * {@code kubectl get} shows READY and {@code kubectl rollout status} ends. Members that do not
- * answer count with nothing. Pure.
+ * Aggregates the status of a template from its copies, so that {@code kubectl get}, {@code wait}
+ * and {@code rollout status} describe the whole federation. Members that are not Ready add nothing.
+ * Pure.
  */
 final class TemplateStatus {
+    private static final Map<ResourceType, BiConsumer<StatusInput, ObjectNode>> AGGREGATORS =
+            Map.of(
+                    ResourceType.DEPLOYMENTS, RolloutStatus::deployment,
+                    ResourceType.STATEFUL_SETS, RolloutStatus::statefulSet,
+                    ResourceType.REPLICA_SETS, RolloutStatus::replicaSet,
+                    ResourceType.DAEMON_SETS, RolloutStatus::daemonSet,
+                    ResourceType.JOBS, BatchStatus::job,
+                    ResourceType.CRON_JOBS, BatchStatus::cronJob,
+                    ResourceType.VOLUME_CLAIMS, TemplateStatus::claim,
+                    ResourceType.SERVICES, TemplateStatus::loadBalancer,
+                    ResourceType.INGRESSES, TemplateStatus::loadBalancer);
+
+    /** The types whose status is aggregated. */
+    static final List<ResourceType> TYPES = AGGREGATORS.keySet().stream().sorted().toList();
+
     private TemplateStatus() {}
 
+    /** Returns the template with its new status, or empty if the status stays as it is. */
+    static Optional<Document> next(StatusInput input) {
+        var aggregator = AGGREGATORS.get(input.intent().key().type());
+        if (aggregator == null
+                || input.intent().shares().keySet().stream()
+                        .anyMatch(member -> isAwaited(input, member))) {
+            return Optional.empty();
+        }
+        ObjectNode before =
+                input.template().at("status") instanceof ObjectNode stored
+                        ? stored
+                        : Json.mapper().createObjectNode();
+        ObjectNode status = before.deepCopy();
+        aggregator.accept(input, status);
+        return Document.owning(status).isSameJson(Document.owning(before))
+                ? Optional.empty()
+                : Optional.of(input.template().edit(root -> root.set("status", status)));
+    }
+
+    /** Returns true if the template has a status that no API client wrote. */
+    static boolean isAggregated(Document template) {
+        return !template.at("status").isEmpty()
+                && template.items("metadata", "managedFields").stream()
+                        .noneMatch(entry -> entry.path("subresource").asText().equals("status"));
+    }
+
+    /** A new leader keeps the stored status until it has listed the member or found it lost. */
+    private static boolean isAwaited(StatusInput input, ClusterName member) {
+        MemberView view = input.views().get(member);
+        return view == null
+                || (view.health().ready().orElse(true)
+                        && input.answering(member).isEmpty()
+                        && !view.facts().unwatchable().containsKey(input.intent().key().type()));
+    }
+
     /**
-     * The template with its new status; empty where nothing changes, or where its kind has no such
-     * status.
-     *
-     * @param everywhere whether every member has exactly what it should have of it
+     * A claim is Bound if it is bound in all of its members, with the smallest of their capacities.
      */
-    static Optional<Document> next(
-            Document template,
-            ResourceKey key,
-            Map<ClusterName, MemberView> views,
-            boolean everywhere,
-            Instant now) {
-        List<WorkloadReport> reports = new ArrayList<>();
-        views.values()
-                .forEach(view -> {
-                    WorkloadReport report = view.workloads().get(key);
-                    if (report != null && view.isReady()) {
-                        reports.add(report);
-                    }
-                });
-        boolean settled = everywhere && reports.stream().allMatch(WorkloadReport::settled);
-        Document changed =
-                template.edit(root -> {
-                    ObjectNode status = root.withObject("/status");
-                    if (settled) {
-                        status.put(
-                                "observedGeneration",
-                                template.at("metadata", "generation").asLong());
-                    }
-                    if (key.type().equals(ResourceType.DAEMON_SETS)) {
-                        daemonSet(status, reports);
-                    } else if (key.type().equals(ResourceType.JOBS)) {
-                        put(status, "ready", sum(reports, WorkloadReport::ready));
-                        status.remove("observedGeneration");
-                    } else {
-                        replicas(status, reports);
-                    }
-                    if (key.type().equals(ResourceType.DEPLOYMENTS)) {
-                        deployment(template, status, settled, now);
-                    }
-                });
-        return changed.equals(template) ? Optional.empty() : Optional.of(changed);
-    }
-
-    private static void replicas(ObjectNode status, List<WorkloadReport> reports) {
-        status.put("replicas", sum(reports, WorkloadReport::replicas));
-        put(status, "readyReplicas", sum(reports, WorkloadReport::ready));
-        put(status, "updatedReplicas", sum(reports, WorkloadReport::updated));
-        put(status, "availableReplicas", sum(reports, WorkloadReport::available));
-    }
-
-    private static void daemonSet(ObjectNode status, List<WorkloadReport> reports) {
-        status.put("desiredNumberScheduled", sum(reports, WorkloadReport::wanted));
-        status.put("currentNumberScheduled", sum(reports, WorkloadReport::replicas));
-        status.put("numberReady", sum(reports, WorkloadReport::ready));
-        status.put("numberMisscheduled", 0);
-        put(status, "updatedNumberScheduled", sum(reports, WorkloadReport::updated));
-        put(status, "numberAvailable", sum(reports, WorkloadReport::available));
-    }
-
-    private static void deployment(
-            Document template, ObjectNode status, boolean settled, Instant now) {
-        int asked = template.at("spec", "replicas").asInt(1);
-        int available = status.path("availableReplicas").asInt();
-        put(status, "unavailableReplicas", Math.max(0, asked - available));
-        boolean complete =
-                settled && status.path("updatedReplicas").asInt() >= asked && available >= asked;
-        List<Condition> before = new ArrayList<>();
-        template.items("status", "conditions")
-                .forEach(node -> before.add(Json.read(node, Condition.class)));
-        List<Condition> merged =
-                Condition.of(
-                                "Available",
-                                available >= asked,
-                                available >= asked
-                                        ? "MinimumReplicasAvailable"
-                                        : "MinimumReplicasUnavailable",
-                                available
-                                        + " of "
-                                        + asked
-                                        + " replicas are available over the federation",
-                                now)
-                        .mergeInto(before);
-        merged =
-                Condition.of(
-                                "Progressing",
-                                true,
-                                complete ? "NewReplicaSetAvailable" : "ReplicaSetUpdated",
-                                complete
-                                        ? "every member runs the newest template"
-                                        : "members are still rolling it out",
-                                now)
-                        .mergeInto(merged);
-        status.set("conditions", Json.array(merged));
-    }
-
-    private static int sum(List<WorkloadReport> reports, ToIntFunction<WorkloadReport> count) {
-        return reports.stream().mapToInt(count).sum();
-    }
-
-    /** Kubernetes leaves out counts of zero. */
-    private static void put(ObjectNode status, String field, int count) {
-        if (count == 0) {
-            status.remove(field);
+    private static void claim(StatusInput input, ObjectNode status) {
+        Collection<Document> copies =
+                (input.intent().shares().isEmpty() ? input.copies() : input.placedCopies())
+                        .values();
+        Set<String> phases =
+                copies.stream()
+                        .map(copy -> copy.text("status", "phase"))
+                        .collect(Collectors.toSet());
+        boolean bound =
+                phases.equals(Set.of("Bound")) && copies.size() >= input.intent().shares().size();
+        status.removeAll();
+        if (bound) {
+            status.setAll(
+                    (ObjectNode)
+                            Collections.min(
+                                            copies,
+                                            Comparator.comparingLong(TemplateStatus::capacityBytes))
+                                    .at("status"));
         } else {
-            status.put(field, count);
+            status.put("phase", phases.contains("Lost") ? "Lost" : "Pending");
+        }
+    }
+
+    private static long capacityBytes(Document claim) {
+        try {
+            return Bytes.parse(claim.text("status", "capacity", "storage")).value();
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return Long.MAX_VALUE; // Any copy with a valid capacity is preferred.
+        }
+    }
+
+    private static void loadBalancer(StatusInput input, ObjectNode status) {
+        List<JsonNode> addresses =
+                input.copies().values().stream()
+                        .flatMap(copy -> copy.items("status", "loadBalancer", "ingress").stream())
+                        .distinct()
+                        .toList();
+        if (!addresses.isEmpty()) {
+            status.putObject("loadBalancer").putArray("ingress").addAll(addresses);
+        } else if (status.has("loadBalancer")) {
+            status.putObject("loadBalancer");
         }
     }
 }

@@ -167,7 +167,16 @@ class ApplyPlannerTest {
 
     private World world() {
         Intents all = new Intents(intents, _ -> templatesAreThere);
-        return new World(FRA, Map.of(), all, derived, present, copies);
+        Set<ResourceType> synced = all.types();
+        return new World(
+                FRA,
+                Map.of(),
+                all,
+                derived,
+                present,
+                copies,
+                new MemberFacts(synced, Map.of(), Map.of(), Map.of()),
+                false);
     }
 
     private ApplyPlan plan() {

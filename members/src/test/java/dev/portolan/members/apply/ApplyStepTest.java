@@ -20,6 +20,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 class ApplyStepTest {
     private static final ClusterName FRA = new ClusterName("fra");
@@ -30,6 +32,8 @@ class ApplyStepTest {
     private final ApplyStep step =
             new ApplyStep(new ApplyPlanner(FEDERATION), MembersOptions.DEFAULTS);
     private final Map<ResourceKey, Document> present = new HashMap<>();
+    private MemberFacts facts =
+            new MemberFacts(Set.of(SETTINGS.type()), Map.of(), Map.of(), Map.of());
     private Document template = config("settings");
     private ApplyStep.State state = ApplyStep.State.EMPTY;
 
@@ -75,7 +79,7 @@ class ApplyStepTest {
     @Test
     void doesNotSendAgainWhileTheWatchIsBehind() {
         look(0);
-        take(new ApplyStep.Applied(new ApplyPlan.Apply(SETTINGS, body(), "new"), body()), 0);
+        take(new ApplyStep.Applied(creation(), body()), 0);
         assertThat(look(100)).isEmpty();
         assertThat(look(5_000)).as("but not for ever").hasSize(1);
     }
@@ -84,7 +88,7 @@ class ApplyStepTest {
     void whatTheMemberMakesOfItIsNoDrift() {
         look(0);
         Document normalised = body().edit(root -> root.withObject("/data").put("colour", "BLUE"));
-        take(new ApplyStep.Applied(new ApplyPlan.Apply(SETTINGS, body(), "new"), normalised), 0);
+        take(new ApplyStep.Applied(creation(), normalised), 0);
         present.put(SETTINGS, normalised);
         assertThat(look(100)).isEmpty();
     }
@@ -99,12 +103,20 @@ class ApplyStepTest {
 
     private List<ApplyStep.Effect> look(long millis) {
         Intents intents = new Intents(Map.of(SETTINGS, intent()), _ -> true);
-        World world = new World(FRA, Map.of(), intents, Map.of(), present, Map.of());
+        World world = new World(FRA, Map.of(), intents, Map.of(), present, Map.of(), facts, false);
         return take(new ApplyStep.Look(world), millis);
     }
 
     private List<ApplyStep.Effect> fail(String message, long millis) {
         return take(new ApplyStep.Failed(SETTINGS, Marks.content(body()), message), millis);
+    }
+
+    private ApplyPlan.Apply creation() {
+        return new ApplyPlan.Apply(SETTINGS, body(), "new", Optional.empty(), false);
+    }
+
+    private List<ApplyStep.Effect> take(ApplyStep.Result result, long millis) {
+        return take(new ApplyStep.Results(List.of(result)), millis);
     }
 
     private List<ApplyStep.Effect> take(ApplyStep.Input input, long millis) {

@@ -17,10 +17,10 @@ class TemplateBodyTest {
                     """
                     what a server fills in | {'kind':'X','metadata':{'name':'a','uid':'u','resourceVersion':'7','generation':2,'creationTimestamp':'t','managedFields':[]},'status':{'x':1}} | {'kind':'X','metadata':{'name':'a'}}
                     kubectl's own annotation | {'kind':'X','metadata':{'annotations':{'kubectl.kubernetes.io/last-applied-configuration':'{}','mine':'yes'}}} | {'kind':'X','metadata':{'annotations':{'mine':'yes'}}}
-                    addresses and node ports | {'kind':'Service','metadata':{},'spec':{'clusterIP':'10.0.0.1','clusterIPs':['10.0.0.1'],'ports':[{'port':80,'nodePort':30080}]}} | {'kind':'Service','metadata':{},'spec':{'ports':[{'port':80}]}}
+                    but not addresses and node ports | {'kind':'Service','metadata':{},'spec':{'clusterIP':'10.0.0.1','clusterIPs':['10.0.0.1'],'ports':[{'port':80,'nodePort':30080}]}} | {'kind':'Service','metadata':{},'spec':{'clusterIP':'10.0.0.1','clusterIPs':['10.0.0.1'],'ports':[{'port':80,'nodePort':30080}]}}
                     but not that a Service is headless | {'kind':'Service','metadata':{},'spec':{'clusterIP':'None'}} | {'kind':'Service','metadata':{},'spec':{'clusterIP':'None'}}
-                    a claim's volume | {'kind':'PersistentVolumeClaim','metadata':{},'spec':{'volumeName':'pv-1','storageClassName':'fast'}} | {'kind':'PersistentVolumeClaim','metadata':{},'spec':{'storageClassName':'fast'}}
-                    a job's selector and the labels for it | {'kind':'Job','metadata':{},'spec':{'selector':{'a':'b'},'template':{'metadata':{'labels':{'job-name':'j','app':'x'}}}}} | {'kind':'Job','metadata':{},'spec':{'template':{'metadata':{'labels':{'app':'x'}}}}}
+                    but not a claim's volume | {'kind':'PersistentVolumeClaim','metadata':{},'spec':{'volumeName':'pv-1','storageClassName':'fast'}} | {'kind':'PersistentVolumeClaim','metadata':{},'spec':{'volumeName':'pv-1','storageClassName':'fast'}}
+                    a job's TTL, its selector and the labels for it | {'kind':'Job','metadata':{},'spec':{'ttlSecondsAfterFinished':1,'selector':{'a':'b'},'template':{'metadata':{'labels':{'job-name':'j','app':'x'}}}}} | {'kind':'Job','metadata':{},'spec':{'template':{'metadata':{'labels':{'app':'x'}}}}}
                     but not a selector chosen by hand | {'kind':'Job','metadata':{},'spec':{'manualSelector':true,'selector':{'a':'b'}}} | {'kind':'Job','metadata':{},'spec':{'manualSelector':true,'selector':{'a':'b'}}}
                     """)
     void leavesOut(String what, String template, String body) {

@@ -1,10 +1,12 @@
 package dev.portolan.members.observe;
 
 import dev.portolan.members.agent.AgentReport;
+import dev.portolan.members.apply.MemberFacts;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.quantity.Bytes;
 import dev.portolan.model.quantity.Millicores;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
@@ -40,6 +42,24 @@ public final class Views {
                         replicas,
                         Optional.empty());
         return observed(member, Map.of(workload, report), Map.of());
+    }
+
+    /** A Ready member that has this copy of a template. */
+    public static MemberView holding(ClusterName member, ResourceKey key, Document copy) {
+        var report = WorkloadReport.of(key, copy, ResourceVector.ZERO, 0, Optional.empty());
+        return listed(member, key)
+                .withObservation(
+                        new Inventory.Quarantined(""),
+                        Set.of(),
+                        Map.of(key, report),
+                        Map.of(key, copy),
+                        Map.of());
+    }
+
+    /** A Ready member whose list of the key's type is complete and empty. */
+    public static MemberView listed(ClusterName member, ResourceKey key) {
+        return ready(member)
+                .withFacts(new MemberFacts(Set.of(key.type()), Map.of(), Map.of(), Map.of()));
     }
 
     /** A Ready member that has this service. */

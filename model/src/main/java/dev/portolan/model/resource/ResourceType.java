@@ -24,6 +24,10 @@ public record ResourceType(String group, String plural) implements Comparable<Re
     public static final ResourceType DAEMON_SETS = new ResourceType("apps", "daemonsets");
     public static final ResourceType REPLICA_SETS = new ResourceType("apps", "replicasets");
     public static final ResourceType JOBS = new ResourceType("batch", "jobs");
+    public static final ResourceType CRON_JOBS = new ResourceType("batch", "cronjobs");
+    public static final ResourceType INGRESSES = new ResourceType("networking.k8s.io", "ingresses");
+    public static final ResourceType AUTOSCALERS =
+            new ResourceType("autoscaling", "horizontalpodautoscalers");
     public static final ResourceType ENDPOINT_SLICES =
             new ResourceType("discovery.k8s.io", "endpointslices");
     public static final ResourceType STORAGE_CLASSES =

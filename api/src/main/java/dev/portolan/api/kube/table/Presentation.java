@@ -101,6 +101,7 @@ public record Presentation(ServedKind kind, Form form, RowObjects rowObjects, In
 
     private ObjectNode plain(StoredObject object, Revision revision) {
         ObjectNode plain = Rendering.at(object, revision);
+        ServedDefaults.addTo(plain, kind.type());
         // Stored objects keep the version in which they were written.
         return plain.put("kind", kind.kind()).put("apiVersion", kind.apiVersion());
     }

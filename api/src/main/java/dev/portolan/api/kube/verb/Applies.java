@@ -82,7 +82,10 @@ final class Applies {
         permissions.require(target.request().caller(), target.attempt("create"));
         Instant now = clock.instant();
         Document applied = applied(target, Optional.empty(), config, now);
-        Checked checked = creates.born(target, applied.mutableCopy(), now);
+        ObjectNode body = applied.mutableCopy();
+        // As in Kubernetes, an apply that creates the object ignores the resourceVersion.
+        body.withObject("/metadata").remove("resourceVersion");
+        Checked checked = creates.born(target, body, now);
         try {
             StoredObject made = creates.store(target, checked.content());
             return Optional.of(answer(201, target, made, warnings, checked));

@@ -96,6 +96,10 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}
+                adoptable:
+                  type: object
+                  description: Replicas of workloads that another federation left in the cluster, by NAMESPACE/NAME-KIND. The annotation portolan.dev/adopt lets this federation take them over.
+                  additionalProperties: {type: integer}
                 kubernetesVersion: {type: string, description: As its API server gives it.}
                 apis:
                   type: array

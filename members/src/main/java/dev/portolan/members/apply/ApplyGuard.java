@@ -1,0 +1,81 @@
+package dev.portolan.members.apply;
+
+import dev.portolan.members.Marks;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.model.cluster.Adoption;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides whether one apply may overwrite the object that the member has. Pure.
+ *
+ * @param adopting whether the MemberCluster allows taking over objects of other federations
+ */
+record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConnection.Guard {
+    private static final String TAKE_OVER = Adoption.ANNOTATION + "=true to take it over";
+
+    /** Returns true for objects that a member has anyway. They are added to, and never deleted. */
+    static boolean isShared(ResourceKey key) {
+        return key.type().equals(ResourceType.NAMESPACES)
+                || (key.type().equals(ResourceType.SERVICE_ACCOUNTS)
+                        && key.name().equals("default"));
+    }
+
+    @Override
+    public Optional<String> refusal(Document existing) {
+        if (Marks.sameFederation(existing, apply.body())) {
+            return newerRevision(existing, apply.body());
+        }
+        String owner = existing.labels().get(Marks.FEDERATION);
+        if (Adoption.isAllowedBy(existing) || (owner != null && adopting)) {
+            return Optional.empty();
+        }
+        if (owner != null) {
+            return Optional.of(
+                    "exists and belongs to federation "
+                            + owner
+                            + "; annotate the MemberCluster with "
+                            + TAKE_OVER);
+        }
+        if (!isShared(apply.key())) {
+            return Optional.of(
+                    "exists and is not managed by this federation; annotate " + TAKE_OVER);
+        }
+        Set<String> conflicts = Drift.conflicts(apply.body(), existing);
+        return conflicts.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "has its own value at "
+                                + String.join(", ", conflicts)
+                                + "; annotate it in the member with "
+                                + TAKE_OVER);
+    }
+
+    private static Optional<String> newerRevision(Document existing, Document body) {
+        return Marks.revision(body)
+                .flatMap(ours ->
+                        Marks.revision(existing)
+                                .filter(theirs -> theirs.isAfter(ours))
+                                .map(theirs ->
+                                        "the member has revision "
+                                                + theirs
+                                                + ", which is after "
+                                                + ours));
+    }
+
+    /**
+     * Keeps the replica count of an autoscaler. Omitting the field would reset it to 1 while
+     * Portolan is its only manager. A count of 0 is replaced, because it turns the autoscaler off.
+     */
+    @Override
+    public Document retain(Document body, Document existing) {
+        int replicas = existing.at("spec", "replicas").asInt();
+        return apply.autoscaled() && replicas > 0
+                ? body.edit(root -> root.withObject("/spec").put("replicas", replicas))
+                : body;
+    }
+}

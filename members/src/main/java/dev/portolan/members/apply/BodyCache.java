@@ -1,0 +1,48 @@
+package dev.portolan.members.apply;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.StoredObject;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Remembers rendered templates between passes. Rendering takes five deep copies and a SHA-256, and
+ * every pass needs the digest of every object. For one thread.
+ */
+public final class BodyCache {
+    private final FederationUid federation;
+    private Map<Variant, Rendered> current = new HashMap<>();
+    private Map<Variant, Rendered> previous = new HashMap<>();
+
+    private record Variant(ResourceKey key, Map<String, String> storageClasses, int replicas) {}
+
+    private record Rendered(StoredObject template, Document body) {}
+
+    public BodyCache(FederationUid federation) {
+        this.federation = federation;
+    }
+
+    /** Evicts the entries that were not used since the last call. */
+    public void startPass() {
+        previous = current;
+        current = new HashMap<>();
+    }
+
+    /** Returns the same as {@link Intent#body}. */
+    public Document body(Intent intent, Map<String, String> storageClasses, int replicas) {
+        var variant = new Variant(intent.key(), storageClasses, replicas);
+        Rendered known =
+                current.containsKey(variant) ? current.get(variant) : previous.get(variant);
+        if (known == null || !known.template().equals(intent.template())) {
+            known =
+                    new Rendered(
+                            intent.template(),
+                            intent.body(new StorageClassMap(storageClasses), replicas, federation));
+        }
+        current.put(variant, known);
+        return known.body();
+    }
+}

@@ -1,0 +1,30 @@
+package dev.portolan.members.apply;
+
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Observations of one member that limit what may be applied to it.
+ *
+ * @param synced types whose informer cache is complete, so that a missing object is really missing
+ * @param unwatchable types that cannot be listed, each with the member's message and the remedy
+ * @param autoscalers the name of the HorizontalPodAutoscaler of each workload that has one
+ * @param adoptable replicas of other federations' workloads, as in {@code MemberCluster.status}
+ */
+public record MemberFacts(
+        Set<ResourceType> synced,
+        Map<ResourceType, String> unwatchable,
+        Map<ResourceKey, String> autoscalers,
+        Map<String, Integer> adoptable) {
+    public static final MemberFacts NONE = new MemberFacts(Set.of(), Map.of(), Map.of(), Map.of());
+
+    public MemberFacts {
+        synced = Set.copyOf(synced);
+        unwatchable = Map.copyOf(unwatchable);
+        autoscalers = Map.copyOf(autoscalers);
+        adoptable = Map.copyOf(adoptable);
+    }
+}

@@ -1,0 +1,49 @@
+package dev.portolan.members.connect;
+
+import java.util.Optional;
+
+/** Adds advice for the operator to a member's refusal. Pure. */
+public final class Remedies {
+    private static final String INSTALL_KIND =
+            "install its CustomResourceDefinition in the member, or exclude the member in the"
+                    + " policy";
+    private static final String GRANT_RIGHTS =
+            "to grant the right, create a ClusterRole for it in the member with the label"
+                    + " portolan.dev/aggregate-to-member: \"true\"";
+
+    private Remedies() {}
+
+    /** Returns the member's message, followed by the remedy if one is known. */
+    public static String explain(int httpCode, String message) {
+        return remedy(httpCode, message).map(remedy -> message + "; " + remedy).orElse(message);
+    }
+
+    /** Returns the message for a kind that the member's API does not have. */
+    public static String notServed(String kind) {
+        return "does not serve " + kind + "; " + INSTALL_KIND;
+    }
+
+    /** Admission and authorization share HTTP 403, so only the message tells them apart. */
+    private static Optional<String> remedy(int httpCode, String message) {
+        if (message.contains("failed calling webhook")) {
+            return Optional.of("repair the webhook in the member, or remove its configuration");
+        }
+        if (message.contains("admission webhook")
+                || message.contains("ValidatingAdmissionPolicy")) {
+            return Optional.of(
+                    "change the manifest so that the member admits it, or exclude the member in the"
+                            + " policy");
+        }
+        if (httpCode == 403
+                && (message.contains("User \"") || message.contains("RBAC permissions"))) {
+            return Optional.of(GRANT_RIGHTS);
+        }
+        if (httpCode == 422) {
+            return Optional.of(
+                    message.contains("immutable")
+                            ? "undo the change, or delete the object and create it again"
+                            : "correct the manifest");
+        }
+        return Optional.empty();
+    }
+}

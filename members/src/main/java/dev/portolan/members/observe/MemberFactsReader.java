@@ -1,0 +1,72 @@
+package dev.portolan.members.observe;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.members.FederationUid;
+import dev.portolan.members.Marks;
+import dev.portolan.members.apply.Intent;
+import dev.portolan.members.apply.MemberFacts;
+import dev.portolan.members.apply.TemplateTypes;
+import dev.portolan.model.cluster.Adoption;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+
+/** Reads the {@link MemberFacts} from a member's objects. Pure. */
+final class MemberFactsReader {
+    /** Keeps a MemberCluster small. Adopted workloads leave the list and make room for more. */
+    private static final int MAX_ADOPTABLE = 5_000;
+
+    private MemberFactsReader() {}
+
+    static MemberFacts read(MemberSnapshot snapshot, FederationUid federation) {
+        return new MemberFacts(
+                snapshot.objects().keySet(),
+                snapshot.unwatchable(),
+                autoscalers(snapshot),
+                adoptable(snapshot, federation));
+    }
+
+    private static Map<ResourceKey, String> autoscalers(MemberSnapshot snapshot) {
+        Map<ResourceKey, String> autoscalers = new HashMap<>();
+        for (Document autoscaler : snapshot.all(ResourceType.AUTOSCALERS)) {
+            JsonNode target = autoscaler.at("spec", "scaleTargetRef");
+            ResourceType type =
+                    TemplateTypes.of(
+                            target.path("apiVersion").asText(),
+                            target.path("kind").asText(),
+                            List.of());
+            autoscalers.merge(
+                    new ResourceKey(type, autoscaler.namespace(), target.path("name").asText()),
+                    autoscaler.name(),
+                    BinaryOperator.minBy(Comparator.naturalOrder()));
+        }
+        return autoscalers;
+    }
+
+    private static Map<String, Integer> adoptable(
+            MemberSnapshot snapshot, FederationUid federation) {
+        TreeMap<String, Integer> replicas = new TreeMap<>();
+        snapshot.objects().keySet().stream()
+                .filter(type -> Intent.isWorkload(type) || type.equals(ResourceType.CRON_JOBS))
+                .flatMap(type -> snapshot.all(type).stream())
+                .filter(object ->
+                        Marks.isOfAnother(object, federation)
+                                && !object.has("metadata", "ownerReferences"))
+                .forEach(object ->
+                        replicas.put(
+                                Adoption.id(object.namespace(), object.kind(), object.name()),
+                                object.at("spec", "replicas").asInt(1)));
+        while (replicas.size() > MAX_ADOPTABLE) {
+            replicas.pollLastEntry();
+        }
+        return replicas;
+    }
+}

@@ -1,0 +1,150 @@
+package dev.portolan.members.report;
+
+import static dev.portolan.members.report.StatusFields.putCondition;
+import static dev.portolan.members.report.StatusFields.putCount;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.workload.JobOutcome;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The status of Jobs and CronJobs. A Job's result is final: it outlives copies, members and
+ * policies. Pure.
+ */
+final class BatchStatus {
+    private BatchStatus() {}
+
+    static void job(StatusInput input, ObjectNode status) {
+        if (JobOutcome.of(input.template()).isPresent()) {
+            return;
+        }
+        Map<ClusterName, Document> copies = input.copies();
+        copies.values().removeIf(input.intent()::isNewerThan);
+        putProgress(status, copies.values());
+        putSuspended(input, status, copies.values());
+        Map<String, JobOutcome> results = new TreeMap<>(JobOutcome.byMember(input.template()));
+        copies.forEach((member, copy) ->
+                JobOutcome.of(copy)
+                        .ifPresent(result -> results.putIfAbsent(member.value(), result)));
+        if (isFinished(input, copies.keySet(), results.keySet())) {
+            putResult(status, results, input.now());
+        }
+        results.forEach(
+                (member, result) -> putCondition(status, result.recordedFor(member, input.now())));
+    }
+
+    static void cronJob(StatusInput input, ObjectNode status) {
+        Collection<Document> copies = input.copies().values();
+        for (String field : List.of("lastScheduleTime", "lastSuccessfulTime")) {
+            StatusFields.times(status, copies, field)
+                    .max(Comparator.naturalOrder())
+                    .ifPresent(time -> status.put(field, time));
+        }
+        status.remove("active");
+        copies.forEach(copy ->
+                copy.items("status", "active")
+                        .forEach(job -> status.withArrayProperty("active").add(job)));
+    }
+
+    private static void putProgress(ObjectNode status, Collection<Document> copies) {
+        for (String field : List.of("active", "ready", "terminating")) {
+            putCount(status, field, sum(copies, field));
+        }
+        for (String field : List.of("succeeded", "failed")) {
+            putCount(status, field, Math.max(status.path(field).asInt(), sum(copies, field)));
+        }
+        StatusFields.times(status, copies, "startTime")
+                .min(Comparator.naturalOrder())
+                .ifPresent(time -> status.put("startTime", time));
+        // Every copy runs all indexes, so the slowest copy stands for the Job.
+        copies.stream()
+                .min(Comparator.comparingInt(copy -> copy.at("status", "succeeded").asInt()))
+                .ifPresent(slowest -> {
+                    for (String field : List.of("completedIndexes", "failedIndexes")) {
+                        slowest.optionalText("status", field)
+                                .ifPresent(indexes -> status.put(field, indexes));
+                    }
+                });
+    }
+
+    private static void putSuspended(
+            StatusInput input, ObjectNode status, Collection<Document> copies) {
+        List<String> states =
+                copies.stream()
+                        .flatMap(copy -> StatusFields.condition(copy, "Suspended").stream())
+                        .map(condition -> condition.path("status").asText())
+                        .toList();
+        if (!states.isEmpty()) {
+            boolean all = Collections.frequency(states, "True") == copies.size();
+            putCondition(
+                    status,
+                    Condition.of(
+                            "Suspended",
+                            all,
+                            all ? "JobSuspended" : "JobResumed",
+                            all ? "Job suspended" : "Job resumed",
+                            input.now()));
+        }
+    }
+
+    /**
+     * A Job needs one result for each share. A result from a former member counts if its successor
+     * has not started.
+     */
+    private static boolean isFinished(
+            StatusInput input, Set<ClusterName> started, Set<String> finished) {
+        Set<ClusterName> members = input.intent().shares().keySet();
+        return !members.isEmpty()
+                && finished.size() >= members.size()
+                && members.stream()
+                        .allMatch(member ->
+                                finished.contains(member.value())
+                                        || (input.answering(member).isPresent()
+                                                && !started.contains(member)));
+    }
+
+    private static void putResult(ObjectNode status, Map<String, JobOutcome> results, Instant now) {
+        status.remove(List.of("active", "ready", "terminating"));
+        for (Map.Entry<String, JobOutcome> result : results.entrySet()) {
+            JobOutcome outcome = result.getValue();
+            if (outcome.failed()) {
+                putCondition(
+                        status,
+                        Condition.of(
+                                JobOutcome.FAILED,
+                                true,
+                                outcome.reason(),
+                                result.getKey() + ": " + outcome.message(),
+                                now));
+                return;
+            }
+        }
+        status.put("completionTime", now.toString());
+        putCondition(
+                status,
+                Condition.of(
+                        JobOutcome.COMPLETE,
+                        true,
+                        "CompletionsReached",
+                        "completed in " + String.join(", ", results.keySet()),
+                        now));
+    }
+
+    private static int sum(Collection<Document> copies, String field) {
+        return copies.stream()
+                .mapToInt(copy -> Math.max(0, copy.at("status", field).asInt()))
+                .sum();
+    }
+}

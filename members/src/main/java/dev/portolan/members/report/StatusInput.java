@@ -1,0 +1,68 @@
+package dev.portolan.members.report;
+
+import dev.portolan.members.apply.Intent;
+import dev.portolan.members.observe.MemberView;
+import dev.portolan.members.observe.WorkloadReport;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The inputs from which a template's status is aggregated.
+ *
+ * @param intent the template and its shares, which are empty if no policy selects it
+ * @param everywhere whether every member with a share has the newest template
+ */
+record StatusInput(
+        Intent intent, Map<ClusterName, MemberView> views, boolean everywhere, Instant now) {
+    StatusInput {
+        now = now.truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    Document template() {
+        return intent.template().content();
+    }
+
+    /** Returns the view of a member that is Ready and whose objects of this type are listed. */
+    Optional<MemberView> answering(ClusterName member) {
+        return Optional.ofNullable(views.get(member))
+                .filter(view ->
+                        view.isReady() && view.facts().synced().contains(intent.key().type()));
+    }
+
+    /** Returns the copies in Ready members, ordered by member name. */
+    Map<ClusterName, Document> copies() {
+        Map<ClusterName, Document> copies = new TreeMap<>();
+        views.forEach((member, view) -> {
+            Document copy = view.carried().get(intent.key());
+            if (copy != null && view.isReady()) {
+                copies.put(member, copy);
+            }
+        });
+        return copies;
+    }
+
+    /** Returns the copies in the Ready members that have a share. */
+    Map<ClusterName, Document> placedCopies() {
+        Map<ClusterName, Document> copies = copies();
+        copies.keySet().retainAll(intent.shares().keySet());
+        return copies;
+    }
+
+    /**
+     * Returns the pod counts of the Ready members, including those that the workload is leaving.
+     */
+    List<WorkloadReport> reports() {
+        return views.values().stream()
+                .filter(MemberView::isReady)
+                .flatMap(view -> Stream.ofNullable(view.workloads().get(intent.key())))
+                .toList();
+    }
+}

@@ -1,0 +1,93 @@
+package dev.portolan.model.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The final result of a Job, as its status conditions record it.
+ *
+ * @param failed true for the condition {@code Failed}, false for {@code Complete}
+ */
+public record JobOutcome(boolean failed, String reason, String message) {
+    public static final String COMPLETE = "Complete";
+    public static final String FAILED = "Failed";
+
+    /** Prefix of the condition types that record the result in one member; its name follows. */
+    public static final String MEMBER_CONDITION = "portolan.dev/FinishedOn.";
+
+    /** Returns the result of a Job, or empty while it runs. */
+    public static Optional<JobOutcome> of(Document job) {
+        return terminalCondition(job)
+                .map(condition ->
+                        new JobOutcome(
+                                condition.path("type").asText().equals(FAILED),
+                                condition.path("reason").asText(),
+                                condition.path("message").asText()));
+    }
+
+    /** Returns true if the object is a Job that has completed or failed. */
+    public static boolean isFinished(StoredObject object) {
+        return object.key().type().equals(ResourceType.JOBS) && of(object.content()).isPresent();
+    }
+
+    /** Returns the results that a Job template records, by member name in alphabetical order. */
+    public static Map<String, JobOutcome> byMember(Document template) {
+        Map<String, JobOutcome> results = new TreeMap<>();
+        for (JsonNode condition : template.items("status", "conditions")) {
+            String type = condition.path("type").asText();
+            String reason = condition.path("reason").asText();
+            if (type.startsWith(MEMBER_CONDITION)) {
+                results.put(
+                        type.substring(MEMBER_CONDITION.length()),
+                        new JobOutcome(
+                                !reason.equals(COMPLETE),
+                                reason,
+                                condition.path("message").asText()));
+            }
+        }
+        return results;
+    }
+
+    /** Returns the condition from which {@link #byMember} reads this result back. */
+    public Condition recordedFor(String member, Instant now) {
+        return Condition.of(
+                MEMBER_CONDITION + member, true, failed ? reason : COMPLETE, message, now);
+    }
+
+    /**
+     * Returns the time at which {@code ttlSecondsAfterFinished} runs out; empty for other objects,
+     * and for Jobs without a TTL or a valid finish time.
+     */
+    public static Optional<Instant> expiry(StoredObject object) {
+        Document job = object.content();
+        if (!isFinished(object) || !job.has("spec", "ttlSecondsAfterFinished")) {
+            return Optional.empty();
+        }
+        try {
+            return terminalCondition(job)
+                    .map(condition -> Instant.parse(condition.path("lastTransitionTime").asText()))
+                    .map(end -> end.plusSeconds(job.at("spec", "ttlSecondsAfterFinished").asInt()));
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<JsonNode> terminalCondition(Document job) {
+        return job.items("status", "conditions").stream()
+                .filter(condition -> condition.path("status").asText().equals("True"))
+                .filter(condition ->
+                        Set.of(COMPLETE, FAILED).contains(condition.path("type").asText()))
+                .findFirst();
+    }
+}
