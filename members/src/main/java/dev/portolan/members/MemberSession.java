@@ -13,6 +13,7 @@ import dev.portolan.members.observe.Inventory;
 import dev.portolan.members.observe.MemberObserver;
 import dev.portolan.members.observe.MemberProber;
 import dev.portolan.members.observe.MemberView;
+import dev.portolan.members.observe.RefusalEvents;
 import dev.portolan.members.report.FederationPicture;
 import dev.portolan.members.report.PictureSource;
 import dev.portolan.model.cluster.Adoption;
@@ -23,10 +24,6 @@ import dev.portolan.model.control.Leadership;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -34,6 +31,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The leader's three loops for one member: its heartbeat, its objects, what is applied to it. */
 final class MemberSession implements AutoCloseable {
@@ -55,6 +54,7 @@ final class MemberSession implements AutoCloseable {
     private final InstantSource clock;
     private final MemberObserver observer;
     private final MemberProber prober;
+private final RefusalEvents refusals;
     private final ManifestApplier applier;
     private final ImportPlanner imports;
     private final ExportReporter exports;
@@ -80,8 +80,9 @@ final class MemberSession implements AutoCloseable {
         this.clock = clock;
         imports = new ImportPlanner(federation);
         exports = new ExportReporter(connection, clock);
-        observer = new MemberObserver(connection, board, federation, this::warn);
-        prober =
+        observer = new MemberObserver(connection, board, federation, options, clock, this::warn);
+        refusals = new RefusalEvents(events);
+prober =
                 new MemberProber(
                         connection, board, observer, options, clock, this::stored, this::tell);
         applier =
@@ -157,7 +158,7 @@ final class MemberSession implements AutoCloseable {
                     observer.observe(
                             new MemberObserver.Context(
                                     picture.intents(), picture.exports(), gateway));
-            if (synced && leadership.leading().isPresent()) {
+            if (synced && leadership.leading().isPresent()) { refusals.record(board.view(connection.member()), picture.intents());
                 exports.report(
                         observer.exports(),
                         board.view(connection.member()).services(),

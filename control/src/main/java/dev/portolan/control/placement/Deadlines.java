@@ -3,8 +3,8 @@ package dev.portolan.control.placement;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.resource.ResourceKey;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,11 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/**
- * When placements leave the clusters that have stopped answering, which is the condition's
- * transition plus what is tolerated, and those where their pods are pending.
- */
+/** The times at which replicas leave lost clusters, and clusters that do not run their pods. */
 final class Deadlines {
     private record Deadline(ResourceKey placement, Instant at) {}
 
@@ -29,7 +27,7 @@ final class Deadlines {
     Deadlines(Mirror mirror, Function<ResourceKey, Optional<Duration>> tolerated) {
         for (Placement placement : mirror.pending()) {
             placement.status().clusters().stream()
-                    .flatMap(seen -> seen.pendingUntil().stream())
+                    .flatMap(seen -> Stream.concat(seen.pendingUntil().stream(), seen.refusal().map(PodRefusal::movesAt).stream()))
                     .forEach(until -> deadlines.add(new Deadline(placement.key(), until)));
         }
         Map<ClusterName, Instant> silent = new TreeMap<>();

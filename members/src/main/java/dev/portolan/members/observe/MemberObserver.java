@@ -3,6 +3,7 @@ package dev.portolan.members.observe;
 import dev.portolan.members.ExportTerms;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.Marks;
+import dev.portolan.members.MembersOptions;
 import dev.portolan.members.apply.Intents;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberConnection;
@@ -12,7 +13,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
-
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,8 @@ public final class MemberObserver implements AutoCloseable {
     private final FederationUid federation;
     private final BiConsumer<String, String> warnings;
     private final MemberWatches watches;
+private final ReadinessProbation probation;
+private final InstantSource clock;
     private final Signal changed = new Signal();
 
     private volatile boolean connected;
@@ -65,12 +68,11 @@ public final class MemberObserver implements AutoCloseable {
     public MemberObserver(
             MemberConnection connection,
             FleetBoard board,
-            FederationUid federation,
-            BiConsumer<String, String> warnings) {
+            FederationUid federation, MembersOptions options, InstantSource clock, BiConsumer<String, String> warnings) {
         this.connection = connection;
         this.board = board;
         this.federation = federation;
-        this.warnings = warnings;
+        this.warnings = warnings; this.clock = clock; this.probation = new ReadinessProbation(options.probation());
         this.watches = new MemberWatches(connection);
     }
 
@@ -103,12 +105,15 @@ public final class MemberObserver implements AutoCloseable {
         watch(ResourceType.AUTOSCALERS, Map.of(), false);
         watch(ResourceType.CRON_JOBS, Map.of(), false);
         LABELLED.forEach(type -> watch(type, ours(), false));
-        connected = true;
+        watches.watch(ResourceType.EVENTS, ResourceWatch.Scope.withField("reason", PodRefusals.FAILED_CREATE), false, changed::raise);
+connected = true;
+if (probation.isDueToEnd(clock.instant())) { changed.raise(); }
     }
 
-    /** Stops all watches. The board keeps the last observation. */
+    /** Stops all watches after an outage. The board keeps the last observation. */
     synchronized void disconnect() {
-        connected = false;
+        probation.outage(current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
+connected = false;
         current = false;
         watches.close();
     }
@@ -156,7 +161,8 @@ public final class MemberObserver implements AutoCloseable {
         if (!snapshot.synced()) {
             return false;
         }
-        String before = board.view(connection.member()).quarantined();
+        probation.observed(snapshot.all(ResourceType.PODS), clock.instant());
+String before = board.view(connection.member()).quarantined();
         board.update(
                 connection.member(),
                 view ->
@@ -170,7 +176,7 @@ public final class MemberObserver implements AutoCloseable {
                                         context.gateway(),
                                         federation,
                                         version,
-                                        connection.catalog().kinds())));
+                                        connection.catalog().kinds(), probation::readyLimit)));
         current = true;
         String now = board.view(connection.member()).quarantined();
         if (!now.isEmpty() && !now.equals(before)) {

@@ -12,12 +12,13 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
-
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /** Turns a member's objects into what the federation knows of it. Pure. */
 final class Observation {
@@ -26,6 +27,7 @@ final class Observation {
     /**
      * @param exports the exported services
      * @param version as {@code /version} gave it
+* @param readyLimit the most of a workload's pods that a move may count as ready
      */
     record Input(
             ClusterName member,
@@ -35,7 +37,7 @@ final class Observation {
             Optional<Gateway> gateway,
             FederationUid federation,
             String version,
-            Set<String> apis) {}
+            Set<String> apis, ToIntFunction<List<Document>> readyLimit) {}
 
     /** The view with what the objects say now. */
     static MemberView of(MemberView before, Input input) {
@@ -56,7 +58,7 @@ final class Observation {
         return before.withObservation(
                         inventory,
                         namespaces,
-                        workloads(snapshot, carried, input.intents()),
+                        withPodFindings(workloads(snapshot, carried, input.intents()), carried, input),
                         carried,
                         ServiceReports.of(
                                 input.member(),
@@ -127,4 +129,14 @@ final class Observation {
         });
         return workloads;
     }
+
+private static Map<ResourceKey, WorkloadReport> withPodFindings(Map<ResourceKey, WorkloadReport> reports, Map<ResourceKey, Document> carried, Input input) {
+Map<ResourceKey, List<Document>> podsByWorkload = PodIndex.byWorkload(input.snapshot());
+var refusals = new PodRefusals(input.snapshot().all(ResourceType.EVENTS));
+carried.forEach((key, live) -> {
+List<Document> pods = podsByWorkload.getOrDefault(key, List.of());
+reports.computeIfPresent(key, (_, report) -> report.with(refusals.of(key.type(), live, pods), input.readyLimit().applyAsInt(pods)));
+});
+return reports;
+}
 }

@@ -1,7 +1,6 @@
 package dev.portolan.members.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import dev.portolan.members.apply.TemplateTypes;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Condition;
@@ -9,11 +8,13 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A member's pods that hold resources, each with the object at the root of its owners.
@@ -23,6 +24,7 @@ import java.util.Optional;
  */
 record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
     private static final int DEEPEST_OWNER = 8;
+private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
 
     PodIndex {
         pods = List.copyOf(pods);
@@ -49,7 +51,7 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
         for (Document pod : snapshot.all(ResourceType.PODS)) {
             String node = pod.text("spec", "nodeName");
             String phase = pod.text("status", "phase");
-            if (!node.isEmpty() && !phase.equals("Succeeded") && !phase.equals("Failed")) {
+            if (!node.isEmpty() && !ENDED.contains(phase)) {
                 running.add(new RunningPod(pod, node, requests(pod), root(snapshot, pod)));
             } else if (node.isEmpty() && phase.equals("Pending")) {
                 refusal(pod)
@@ -64,7 +66,13 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
         return new PodIndex(running, pending);
     }
 
-    private static Optional<Condition> refusal(Document pod) {
+    /** Groups all pods that have not ended by the workload at the root of their owners. */
+static Map<ResourceKey, List<Document>> byWorkload(MemberSnapshot snapshot) {
+return snapshot.all(ResourceType.PODS).stream().filter(pod -> !ENDED.contains(pod.text("status", "phase")))
+.collect(Collectors.groupingBy(pod -> root(snapshot, pod)));
+}
+
+private static Optional<Condition> refusal(Document pod) {
         return pod.items("status", "conditions").stream()
                 .filter(condition ->
                         condition.path("type").asText().equals("PodScheduled")

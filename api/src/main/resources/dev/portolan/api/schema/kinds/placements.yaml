@@ -112,6 +112,15 @@ spec:
                       message: {type: string, description: What keeps it from being applied or ready.}
                       pending: {type: integer, format: int32, description: Pods that no node there takes.}
                       pendingSince: {type: string, format: date-time, description: When the first of them was refused; after five minutes they are placed anew.}
+                      refusal:
+                        type: object
+                        description: Present if the cluster refuses to create pods, or did so recently.
+                        required: [since]
+                        properties:
+                          accepted: {type: integer, format: int32, minimum: 0, description: The number of pods that it did create. Its share is limited to this.}
+                          message: {type: string, description: The cluster's own words.}
+                          since: {type: string, format: date-time, description: When the refusal was first seen. The refused replicas move 15 seconds later.}
+                          retryAt: {type: string, format: date-time, description: When the cluster may get more replicas again.}
                 history:
                   type: array
                   description: "Decisions of the past, the newest first."

@@ -1,0 +1,34 @@
+package dev.portolan.model.placement;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A member's refusal to create a workload's pods, for example by a ResourceQuota, pod security admission, a LimitRange or a webhook.
+ *
+ * @param accepted the number of pods that the member did create, which limits its share
+ * @param message the member's own words
+ * @param since when the control cluster first saw the refusal
+ * @param retryAt when the limit is lifted; empty while the member is still asked for more pods
+ */
+public record PodRefusal(int accepted, String message, Instant since, Optional<Instant> retryAt) {
+    /** Shorter refusals are normal, for example until a new namespace has its ServiceAccount. */
+    public static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
+
+    /** How long the limit outlives the move. Without it, replicas would come straight back. */
+    public static final Duration RETRY_DELAY = Duration.ofMinutes(5);
+
+    public PodRefusal {
+        if (accepted < 0 || since == null) {
+            throw new IllegalArgumentException("a refusal needs since, and accepted of 0 or more");
+        }
+        message = message == null ? "" : message;
+        retryAt = retryAt == null ? Optional.empty() : retryAt;
+    }
+
+    /** The time from which the scheduler places the refused replicas elsewhere. */
+    public Instant movesAt() {
+        return since.plus(GRACE_PERIOD);
+    }
+}
