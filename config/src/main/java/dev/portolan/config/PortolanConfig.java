@@ -132,8 +132,8 @@ public record PortolanConfig(
     /**
      * Watching over members.
      *
-     * @param unreachableAfter without a heartbeat or an answer for this long a member is not Ready
-     * @param observe between full looks at a member; changes in between arrive by watch
+     * @param unreachableAfter a member whose API server fails for this long is not Ready
+     * @param observe between probes of a member's API server; its objects arrive by watch
      */
     public record Members(Duration unreachableAfter, Duration observe) {}
 

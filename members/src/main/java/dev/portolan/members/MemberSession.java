@@ -24,6 +24,10 @@ import dev.portolan.model.control.Leadership;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -31,8 +35,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The leader's three loops for one member: its heartbeat, its objects, what is applied to it. */
 final class MemberSession implements AutoCloseable {
@@ -54,7 +56,7 @@ final class MemberSession implements AutoCloseable {
     private final InstantSource clock;
     private final MemberObserver observer;
     private final MemberProber prober;
-private final RefusalEvents refusals;
+    private final RefusalEvents refusals;
     private final ManifestApplier applier;
     private final ImportPlanner imports;
     private final ExportReporter exports;
@@ -82,7 +84,7 @@ private final RefusalEvents refusals;
         exports = new ExportReporter(connection, clock);
         observer = new MemberObserver(connection, board, federation, options, clock, this::warn);
         refusals = new RefusalEvents(events);
-prober =
+        prober =
                 new MemberProber(
                         connection, board, observer, options, clock, this::stored, this::tell);
         applier =
@@ -158,7 +160,8 @@ prober =
                     observer.observe(
                             new MemberObserver.Context(
                                     picture.intents(), picture.exports(), gateway));
-            if (synced && leadership.leading().isPresent()) { refusals.record(board.view(connection.member()), picture.intents());
+            if (synced && leadership.leading().isPresent()) {
+                refusals.record(board.view(connection.member()), picture.intents());
                 exports.report(
                         observer.exports(),
                         board.view(connection.member()).services(),

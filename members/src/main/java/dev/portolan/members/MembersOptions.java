@@ -5,14 +5,16 @@ import java.time.Duration;
 /**
  * How patient the federation is with its members.
  *
- * @param heartbeatTimeout a member that fails its probes for this long is no longer Ready, and an agent without a heartbeat for this long is lost
-* @param probeInterval between two probes of a healthy member
+ * @param heartbeatTimeout a member that fails its probes for this long is no longer Ready, and an
+ *     agent without a heartbeat for this long is lost
+ * @param probeInterval between two probes of a healthy member
  * @param requestTimeout of one request to a member's API, connecting included
  * @param retryFloor before the first repeat of what failed; doubled each time
  * @param retryCeiling the longest wait before a repeat
  * @param resync the longest time between two passes over everything, whatever the watches say
- * @param probation how long the old pods of a returned member do not count as ready in a move; covers Kubernetes' leader election (15 s) and node grace period (50 s)
-* @param concurrentRequests writes under way at one member at a time
+ * @param probation how long the old pods of a returned member do not count as ready in a move;
+ *     covers Kubernetes' leader election (15 s) and node grace period (50 s)
+ * @param concurrentRequests writes under way at one member at a time
  */
 public record MembersOptions(
         Duration heartbeatTimeout,
@@ -20,7 +22,8 @@ public record MembersOptions(
         Duration requestTimeout,
         Duration retryFloor,
         Duration retryCeiling,
-        Duration resync, Duration probation,
+        Duration resync,
+        Duration probation,
         int concurrentRequests) {
     public static final MembersOptions DEFAULTS =
             new MembersOptions(
@@ -29,7 +32,8 @@ public record MembersOptions(
                     Duration.ofSeconds(10),
                     Duration.ofMillis(500),
                     Duration.ofSeconds(60),
-                    Duration.ofSeconds(30), Duration.ofSeconds(75),
+                    Duration.ofSeconds(30),
+                    Duration.ofSeconds(75),
                     8);
 
     /** Notices a lost member within seconds: for the demo, whose members are near. */
@@ -40,7 +44,8 @@ public record MembersOptions(
                     Duration.ofSeconds(2),
                     Duration.ofMillis(200),
                     Duration.ofSeconds(5),
-                    Duration.ofSeconds(10), Duration.ofSeconds(2),
+                    Duration.ofSeconds(10),
+                    Duration.ofSeconds(2),
                     8);
 
     public MembersOptions {
@@ -66,7 +71,8 @@ public record MembersOptions(
                 requestTimeout,
                 retryFloor,
                 retryCeiling,
-                resync, probation,
+                resync,
+                probation,
                 concurrentRequests);
     }
 }

@@ -10,6 +10,7 @@ import dev.portolan.scheduler.divide.Keeping;
 import dev.portolan.scheduler.explain.Standings;
 import dev.portolan.scheduler.filter.Ruling;
 import dev.portolan.scheduler.fleet.Scene;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -222,30 +223,39 @@ final class Allotting {
     }
 
     /**
- * Leaves refused replicas that no other cluster takes where they are, so that they start as soon as the refusal ends.
- *
- * @return their number; they hold their place, but count as unplaced
- */
-private int keepRefused() {
-boolean divided = rule.mode() == ReplicaRule.Mode.Divide;
-int total = 0;
-for (int c : scene.stuck()) {
-boolean replaced = !divided && !allotment.isChosen(c) && allotment.chosen().length >= clustersBefore();
-int missing = divided ? admitted() - allotment.placed() : Math.min(replicas - allotment.share(c), scene.allowance().inAll() - allotment.placed());
-int kept = Math.min(missing, scene.refused(c));
-if (kept > 0 && !replaced && standings.rulings().of(c).keeps()) {
-allotment.add(c, kept);
-total += kept;
-}
-}
-return total;
-}
+     * Leaves refused replicas that no other cluster takes where they are, so that they start as
+     * soon as the refusal ends.
+     *
+     * @return their number; they hold their place, but count as unplaced
+     */
+    private int keepRefused() {
+        boolean divided = rule.mode() == ReplicaRule.Mode.Divide;
+        int total = 0;
+        for (int c : scene.stuck()) {
+            boolean replaced =
+                    !divided
+                            && !allotment.isChosen(c)
+                            && allotment.chosen().length >= clustersBefore();
+            int missing =
+                    divided
+                            ? admitted() - allotment.placed()
+                            : Math.min(
+                                    replicas - allotment.share(c),
+                                    scene.allowance().inAll() - allotment.placed());
+            int kept = Math.min(missing, scene.refused(c));
+            if (kept > 0 && !replaced && standings.rulings().of(c).keeps()) {
+                allotment.add(c, kept);
+                total += kept;
+            }
+        }
+        return total;
+    }
 
-private long clustersBefore() {
-return Math.min(most(), IntStream.range(0, scene.size()).filter(scene::isAt).count());
-}
+    private long clustersBefore() {
+        return Math.min(most(), IntStream.range(0, scene.size()).filter(scene::isAt).count());
+    }
 
-private List<Integer> holders() {
+    private List<Integer> holders() {
         List<Integer> holders = new ArrayList<>();
         Arrays.stream(ranked).filter(scene::isAt).forEach(holders::add);
         IntStream.range(0, scene.size())

@@ -1,178 +1,240 @@
 package dev.portolan.chaos.e2e;
 
+import static dev.portolan.chaos.e2e.Federation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import static dev.portolan.chaos.e2e.Federation.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Six replicas on three members, under a policy that fails over without delay. */
 @EndToEnd
 class FailoverIT {
-private static final String NAMESPACE = "failover";
-private static final String EVEN = "alpha beta gamma 2 2 2";
-private static final String MANIFESTS = """
-    apiVersion: v1
-    kind: Namespace
-    metadata: {name: failover}
-    ---
-    apiVersion: portolan.dev/v1alpha1
-    kind: PlacementPolicy
-    metadata: {name: web}
-    spec:
-      resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
-      replicas: {mode: Divide, division: Even}
-      tolerations:
-      - {key: portolan.dev/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 0}
-    ---
-    apiVersion: apps/v1
-    kind: Deployment
-    metadata: {name: web}
-    spec:
-      replicas: 6
-      selector: {matchLabels: {app: web}}
-      template:
-        metadata: {labels: {app: web}}
-        spec:
-          terminationGracePeriodSeconds: 0
-          containers:
-          - name: web
-            image: busybox:1
-            command: [sh, -c, "sleep 4; httpd -f -p 8080"]
-            readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1, failureThreshold: 10}
-    """;
+    private static final String NAMESPACE = "failover";
+    private static final String EVEN = "alpha beta gamma 2 2 2";
+    private static final String MANIFESTS =
+            """
+            apiVersion: v1
+            kind: Namespace
+            metadata: {name: failover}
+            ---
+            apiVersion: portolan.dev/v1alpha1
+            kind: PlacementPolicy
+            metadata: {name: web}
+            spec:
+              resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
+              replicas: {mode: Divide, division: Even}
+              tolerations:
+              - {key: portolan.dev/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 0}
+            ---
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: web}
+            spec:
+              replicas: 6
+              selector: {matchLabels: {app: web}}
+              template:
+                metadata: {labels: {app: web}}
+                spec:
+                  terminationGracePeriodSeconds: 0
+                  containers:
+                  - name: web
+                    image: busybox:1
+                    command: [sh, -c, "sleep 4; httpd -f -p 8080"]
+                    readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1, failureThreshold: 10}
+            """;
 
-private final Federation federation;
-private final Kubectl control;
+    private final Federation federation;
+    private final Kubectl control;
 
-FailoverIT(Federation federation) {
-this.federation = federation;
-this.control = federation.control().in(NAMESPACE);
-}
+    FailoverIT(Federation federation) {
+        this.federation = federation;
+        this.control = federation.control().in(NAMESPACE);
+    }
 
-@BeforeAll
-void deploy() { control.apply(MANIFESTS); awaitHealth(); }
+    @BeforeAll
+    void deploy() {
+        control.apply(MANIFESTS);
+        awaitHealth();
+    }
 
-@AfterEach
-void awaitHealth() {
-eventually(() -> {
-assertThat(control.field("memberclusters", "{.items[*].status.conditions[*].status}")).doesNotContain("False", "Unknown");
-assertThat(control.field("memberclusters", "{.items[*].status.unreachable[*]}")).isEmpty();
-assertThat(control.field("placement/web-deployment", "{.status.clusters[*].ready}")).isEqualTo("2 2 2");
-});
-}
+    @AfterEach
+    void awaitHealth() {
+        eventually(() -> {
+            assertThat(control.field("memberclusters", "{.items[*].status.conditions[*].status}"))
+                    .doesNotContain("False", "Unknown");
+            assertThat(control.field("memberclusters", "{.items[*].status.unreachable[*]}"))
+                    .isEmpty();
+            assertThat(control.field("placement/web-deployment", "{.status.clusters[*].ready}"))
+                    .isEqualTo("2 2 2");
+        });
+    }
 
-@AfterAll
-void delete() { control.run("delete", "namespace", NAMESPACE, "--wait=false"); }
+    @AfterAll
+    void delete() {
+        control.run("delete", "namespace", NAMESPACE, "--wait=false");
+    }
 
-@Test
-void keepsSixReplicasReadyWhileALostMemberReturns() {
-List<String> logs = logs();
-federation.lab("stop", "beta");
-Instant stopped = Instant.now();
-CompletableFuture<String> start;
-try {
-eventually(() -> assertThat(readyPods("alpha", Instant.MIN) + readyPods("gamma", Instant.MIN)).isEqualTo(6));
-assertThat(condition("beta", "Serving")).startsWith("False MemberLost");
-} finally {
-start = CompletableFuture.supplyAsync(() -> federation.lab("start", "beta"));
-}
-List<Long> totals = new ArrayList<>();
-eventually(() -> {
-long others = readyPods("alpha", Instant.MIN) + readyPods("gamma", Instant.MIN);
-totals.add(others < 6 ? others + readyPods("beta", stopped) : others);
-assertThat(others).isEqualTo(4);
-});
-start.join();
+    @Test
+    void keepsSixReplicasReadyWhileALostMemberReturns() {
+        List<String> logs = logs();
+        federation.lab("stop", "beta");
+        Instant stopped = Instant.now();
+        CompletableFuture<String> start;
+        try {
+            eventually(() ->
+                    assertThat(readyPods("alpha", Instant.MIN) + readyPods("gamma", Instant.MIN))
+                            .isEqualTo(6));
+            assertThat(condition("beta", "Serving")).startsWith("False MemberLost");
+        } finally {
+            start = CompletableFuture.supplyAsync(() -> federation.lab("start", "beta"));
+        }
+        List<Long> totals = new ArrayList<>();
+        eventually(() -> {
+            long others = readyPods("alpha", Instant.MIN) + readyPods("gamma", Instant.MIN);
+            totals.add(others < 6 ? others + readyPods("beta", stopped) : others);
+            assertThat(others).isEqualTo(4);
+        });
+        start.join();
 
-assertThat(totals).allMatch(total -> total >= 6);
-List<String> lines = linesSince(logs);
-assertThat(lines).noneMatch(line -> line.startsWith("\tat "));
-assertThat(lines).filteredOn(line -> line.contains("member=beta") && !line.contains("object="))
-.satisfiesExactly(line -> assertThat(line).contains("event=member-not-ready"), line -> assertThat(line).contains("event=member-ready"));
-}
+        assertThat(totals).allMatch(total -> total >= 6);
+        List<String> lines = linesSince(logs);
+        assertThat(lines).noneMatch(line -> line.startsWith("\tat "));
+        assertThat(lines)
+                .filteredOn(line -> line.contains("member=beta") && !line.contains("object="))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("event=member-not-ready"),
+                        line -> assertThat(line).contains("event=member-ready"));
+    }
 
-@Test
-void movesNothingWhileOnlyTheApiServerIsUnreachable() {
-firewall("-I");
-try {
-awaitWithoutAMove("alpha", "Serving", "True ReachedByPeers");
-assertThat(condition("alpha", "Ready")).startsWith("False Unreachable");
-} finally { firewall("-D"); }
-}
+    @Test
+    void movesNothingWhileOnlyTheApiServerIsUnreachable() {
+        firewall("-I");
+        try {
+            awaitWithoutAMove("alpha", "Serving", "True ReachedByPeers");
+            assertThat(condition("alpha", "Ready")).startsWith("False Unreachable");
+        } finally {
+            firewall("-D");
+        }
+    }
 
-@Test
-@Tag("long")
-void movesNothingWhenMostMembersAreLostAtOnce() {
-List<String> lost = List.of("beta", "gamma");
-lost.forEach(member -> federation.lab("cut", member));
-try {
-lost.forEach(member -> awaitWithoutAMove(member, "Serving", "Unknown MostMembersLost 2 of 3"));
-} finally { lost.forEach(member -> federation.lab("heal", member)); }
-}
+    @Test
+    @Tag("long")
+    void movesNothingWhenMostMembersAreLostAtOnce() {
+        List<String> lost = List.of("beta", "gamma");
+        lost.forEach(member -> federation.lab("cut", member));
+        try {
+            lost.forEach(member ->
+                    awaitWithoutAMove(member, "Serving", "Unknown MostMembersLost 2 of 3"));
+        } finally {
+            lost.forEach(member -> federation.lab("heal", member));
+        }
+    }
 
-@Test
-@Tag("long")
-void movesNothingWhenTheAgentDiesOrIsUninstalled() {
-Kubectl gamma = federation.member("gamma").in("portolan-system");
-gamma.run("scale", "deployment/portolan-agent", "--replicas=0");
-try {
-awaitWithoutAMove("gamma", "AgentReady", "False HeartbeatLost");
-gamma.run("delete", "lease/portolan-agent");
-awaitWithoutAMove("gamma", "AgentReady", "False NoAgent");
-assertThat(condition("gamma", "Ready")).startsWith("True");
-} finally { gamma.run("scale", "deployment/portolan-agent", "--replicas=1"); }
-}
+    @Test
+    @Tag("long")
+    void movesNothingWhenTheAgentDiesOrIsUninstalled() {
+        Kubectl gamma = federation.member("gamma").in("portolan-system");
+        gamma.run("scale", "deployment/portolan-agent", "--replicas=0");
+        try {
+            awaitWithoutAMove("gamma", "AgentReady", "False HeartbeatLost");
+            gamma.run("delete", "lease/portolan-agent");
+            awaitWithoutAMove("gamma", "AgentReady", "False NoAgent");
+            assertThat(condition("gamma", "Ready")).startsWith("True");
+        } finally {
+            gamma.run("scale", "deployment/portolan-agent", "--replicas=1");
+        }
+    }
 
-@Test
-void movesNothingWhenTheCredentialsAreRefused() {
-Kubectl system = federation.control().in("portolan-system");
-String secret = "secret/" + control.field("membercluster/alpha", "{.spec.credentialsRef.name}");
-String token = system.field(secret, "{.data.token}");
-system.run("patch", secret, "--type=merge", "-p", "{\"data\":{\"token\":\"ZXhwaXJlZA==\"}}");
-try {
-awaitWithoutAMove("alpha", "Serving", "True ApiServerAlive");
-assertThat(condition("alpha", "Ready")).startsWith("False CredentialsInvalid Unauthorized (HTTP 401); run");
-} finally { system.run("patch", secret, "--type=merge", "-p", "{\"data\":{\"token\":\"" + token + "\"}}"); }
-}
+    @Test
+    void movesNothingWhenTheCredentialsAreRefused() {
+        Kubectl system = federation.control().in("portolan-system");
+        String secret =
+                "secret/" + control.field("membercluster/alpha", "{.spec.credentialsRef.name}");
+        String token = system.field(secret, "{.data.token}");
+        system.run(
+                "patch", secret, "--type=merge", "-p", "{\"data\":{\"token\":\"ZXhwaXJlZA==\"}}");
+        try {
+            awaitWithoutAMove("alpha", "Serving", "True ApiServerAlive");
+            assertThat(condition("alpha", "Ready"))
+                    .startsWith("False CredentialsInvalid Unauthorized (HTTP 401); run");
+        } finally {
+            system.run(
+                    "patch",
+                    secret,
+                    "--type=merge",
+                    "-p",
+                    "{\"data\":{\"token\":\"" + token + "\"}}");
+        }
+    }
 
-private void awaitWithoutAMove(String member, String type, String expected) {
-eventually(() -> assertThat(condition(member, type)).startsWith(expected));
-await().during(Duration.ofSeconds(3)).atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofSeconds(1)).untilAsserted(() ->
-assertThat(control.field("placement/web-deployment", "{.spec.clusters[*].cluster} {.spec.clusters[*].replicas}")).isEqualTo(EVEN));
-}
+    private void awaitWithoutAMove(String member, String type, String expected) {
+        eventually(() -> assertThat(condition(member, type)).startsWith(expected));
+        await().during(Duration.ofSeconds(3))
+                .atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() ->
+                        assertThat(
+                                        control.field(
+                                                "placement/web-deployment",
+                                                "{.spec.clusters[*].cluster}"
+                                                    + " {.spec.clusters[*].replicas}"))
+                                .isEqualTo(EVEN));
+    }
 
-private void firewall(String action) {
-federation.lab("exec", "alpha", "sh", "-c", "iptables " + action + " INPUT -i eth0 -p tcp --dport 6443 -j DROP");
-}
+    private void firewall(String action) {
+        federation.lab(
+                "exec",
+                "alpha",
+                "sh",
+                "-c",
+                "iptables " + action + " INPUT -i eth0 -p tcp --dport 6443 -j DROP");
+    }
 
-private String condition(String member, String type) {
-return control.field("membercluster/" + member, "{range .status.conditions[?(@.type=='" + type + "')]}{.status} {.reason} {.message}{end}");
-}
+    private String condition(String member, String type) {
+        return control.field(
+                "membercluster/" + member,
+                "{range .status.conditions[?(@.type=='"
+                        + type
+                        + "')]}{.status} {.reason} {.message}{end}");
+    }
 
-/** Counts pods that became ready after a time, because a restarted member reports old status. */
-private long readyPods(String member, Instant after) {
-return federation.member(member).in(NAMESPACE).get("pods").items("items").stream()
-.filter(pod -> !pod.path("metadata").has("deletionTimestamp"))
-.flatMap(pod -> pod.at("/status/conditions").valueStream())
-.filter(condition -> condition.path("type").asText().equals("Ready") && condition.path("status").asText().equals("True"))
-.filter(condition -> Instant.parse(condition.path("lastTransitionTime").asText()).isAfter(after)).count();
-}
+    /**
+     * Counts pods that became ready after a time, because a restarted member reports old status.
+     */
+    private long readyPods(String member, Instant after) {
+        return federation.member(member).in(NAMESPACE).get("pods").items("items").stream()
+                .filter(pod -> !pod.path("metadata").has("deletionTimestamp"))
+                .flatMap(pod -> pod.at("/status/conditions").valueStream())
+                .filter(condition ->
+                        condition.path("type").asText().equals("Ready")
+                                && condition.path("status").asText().equals("True"))
+                .filter(condition ->
+                        Instant.parse(condition.path("lastTransitionTime").asText()).isAfter(after))
+                .count();
+    }
 
-private List<String> logs() {
-return IntStream.rangeClosed(1, federation.controlNodes()).mapToObj(federation::controlLog).toList();
-}
+    private List<String> logs() {
+        return IntStream.rangeClosed(1, federation.controlNodes())
+                .mapToObj(federation::controlLog)
+                .toList();
+    }
 
-private List<String> linesSince(List<String> logs) {
-return IntStream.range(0, logs.size()).mapToObj(i -> federation.controlLog(i + 1).substring(logs.get(i).length())).flatMap(String::lines).toList();
-}
+    private List<String> linesSince(List<String> logs) {
+        return IntStream.range(0, logs.size())
+                .mapToObj(i -> federation.controlLog(i + 1).substring(logs.get(i).length()))
+                .flatMap(String::lines)
+                .toList();
+    }
 }

@@ -5,6 +5,7 @@ import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.resource.ResourceKey;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,7 +28,10 @@ final class Deadlines {
     Deadlines(Mirror mirror, Function<ResourceKey, Optional<Duration>> tolerated) {
         for (Placement placement : mirror.pending()) {
             placement.status().clusters().stream()
-                    .flatMap(seen -> Stream.concat(seen.pendingUntil().stream(), seen.refusal().map(PodRefusal::movesAt).stream()))
+                    .flatMap(seen ->
+                            Stream.concat(
+                                    seen.pendingUntil().stream(),
+                                    seen.refusal().map(PodRefusal::movesAt).stream()))
                     .forEach(until -> deadlines.add(new Deadline(placement.key(), until)));
         }
         Map<ClusterName, Instant> silent = new TreeMap<>();

@@ -16,6 +16,7 @@ import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -126,7 +127,8 @@ final class Mirror {
         if (placement.status().unplaced() > 0) {
             unplaced.add(key);
         }
-        if (placement.status().clusters().stream().anyMatch(seen -> seen.pending() > 0 || seen.refusal().isPresent())) {
+        if (placement.status().clusters().stream()
+                .anyMatch(seen -> seen.pending() > 0 || seen.refusal().isPresent())) {
             pending.put(key, placement);
         }
     }

@@ -1,11 +1,13 @@
 package dev.portolan.control.placement;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +65,8 @@ final class Triggers {
             return differs(event, "spec") ? Reach.UNPLACED : Reach.NOTHING;
         }
         if (type.equals(ResourceType.PLACEMENTS)) {
-            return (differs(event, "spec") || refusalsDiffer(event)) ? Reach.PLACEMENT
+            return (differs(event, "spec") || refusalsDiffer(event))
+                    ? Reach.PLACEMENT
                     : differs(event, "status", "nominated") ? Reach.UNPLACED : Reach.NOTHING;
         }
         if (type.equals(ResourceType.PRIORITY_CLASSES) && differs(event, "value")) {
@@ -120,12 +123,16 @@ final class Triggers {
     }
 
     private static boolean refusalsDiffer(WatchEvent event) {
-return event.previous().filter(before -> !refusals(before).equals(refusals(event.object()))).isPresent(); }
+        return event.previous()
+                .filter(before -> !refusals(before).equals(refusals(event.object())))
+                .isPresent();
+    }
 
-private static List<JsonNode> refusals(StoredObject placement) {
-return placement.content().at("status", "clusters").findValues("refusal"); }
+    private static List<JsonNode> refusals(StoredObject placement) {
+        return placement.content().at("status", "clusters").findValues("refusal");
+    }
 
-private static boolean differsAsTemplate(WatchEvent event) {
+    private static boolean differsAsTemplate(WatchEvent event) {
         return differs(event, "spec")
                 || differs(event, "metadata", "labels")
                 || differs(event, "metadata", "annotations")

@@ -2,14 +2,19 @@ package dev.portolan.members.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
+
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.netty.handler.ssl.NotSslRecordException;
+
+import org.jspecify.annotations.Nullable;
+
 import java.net.URL;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Requests to one member's API, through its fabric8 client's transport and credentials, with
@@ -29,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberApi {
     private static final int EXCERPT_BYTES = 120;
 
-private final ClusterName member;
+    private final ClusterName member;
     private final KubernetesClient client;
     private final Duration timeout;
 
@@ -177,12 +181,19 @@ private final ClusterName member;
             return Document.parse(body);
         } catch (DocumentException e) {
             return Document.empty()
-                    .edit(root -> root.put("message", "the answer is not a JSON object: " + excerpt(body))); } }
+                    .edit(root ->
+                            root.put(
+                                    "message",
+                                    "the answer is not a JSON object: " + excerpt(body)));
+        }
+    }
 
-/** The start of a body, as one line of printable ASCII. */
-private static String excerpt(byte[] body) {
-return new String(body, 0, Math.min(body.length, EXCERPT_BYTES), StandardCharsets.US_ASCII).replaceAll("[^!-~]+", " ").strip();
-}
+    /** The start of a body, as one line of printable ASCII. */
+    private static String excerpt(byte[] body) {
+        return new String(body, 0, Math.min(body.length, EXCERPT_BYTES), StandardCharsets.US_ASCII)
+                .replaceAll("[^!-~]+", " ")
+                .strip();
+    }
 
     private String describe(Throwable failure) {
         Throwable cause = failure;

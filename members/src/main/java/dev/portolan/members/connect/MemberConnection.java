@@ -1,6 +1,7 @@
 package dev.portolan.members.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.members.Marks;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
@@ -10,7 +11,9 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+
 import io.fabric8.kubernetes.client.KubernetesClient;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -91,16 +94,18 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /** One broken aggregated API, such as metrics-server, must not hide all other groups. */
-private List<ApiCatalog.Resource> groupVersion(String version) {
-try {
-return ApiCatalog.read(required("apis/" + version, JSON));
-} catch (MemberException e) {
-required("api", JSON); // throws if the whole server is failing
-return catalog.resources().stream().filter(known -> known.apiVersion().equals(version)).toList();
-}
-}
+    private List<ApiCatalog.Resource> groupVersion(String version) {
+        try {
+            return ApiCatalog.read(required("apis/" + version, JSON));
+        } catch (MemberException e) {
+            required("api", JSON); // throws if the whole server is failing
+            return catalog.resources().stream()
+                    .filter(known -> known.apiVersion().equals(version))
+                    .toList();
+        }
+    }
 
-/** {@code group/version} of an {@code APIGroupList}, each group's preferred one first. */
+    /** {@code group/version} of an {@code APIGroupList}, each group's preferred one first. */
     private static List<String> versions(Document list) {
         List<String> versions = new ArrayList<>();
         for (JsonNode group : list.items("groups")) {

@@ -13,6 +13,7 @@ import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
+
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -53,8 +54,8 @@ public final class MemberObserver implements AutoCloseable {
     private final FederationUid federation;
     private final BiConsumer<String, String> warnings;
     private final MemberWatches watches;
-private final ReadinessProbation probation;
-private final InstantSource clock;
+    private final ReadinessProbation probation;
+    private final InstantSource clock;
     private final Signal changed = new Signal();
 
     private volatile boolean connected;
@@ -68,11 +69,16 @@ private final InstantSource clock;
     public MemberObserver(
             MemberConnection connection,
             FleetBoard board,
-            FederationUid federation, MembersOptions options, InstantSource clock, BiConsumer<String, String> warnings) {
+            FederationUid federation,
+            MembersOptions options,
+            InstantSource clock,
+            BiConsumer<String, String> warnings) {
         this.connection = connection;
         this.board = board;
         this.federation = federation;
-        this.warnings = warnings; this.clock = clock; this.probation = new ReadinessProbation(options.probation());
+        this.warnings = warnings;
+        this.clock = clock;
+        this.probation = new ReadinessProbation(options.probation());
         this.watches = new MemberWatches(connection);
     }
 
@@ -105,15 +111,21 @@ private final InstantSource clock;
         watch(ResourceType.AUTOSCALERS, Map.of(), false);
         watch(ResourceType.CRON_JOBS, Map.of(), false);
         LABELLED.forEach(type -> watch(type, ours(), false));
-        watches.watch(ResourceType.EVENTS, ResourceWatch.Scope.withField("reason", PodRefusals.FAILED_CREATE), false, changed::raise);
-connected = true;
-if (probation.isDueToEnd(clock.instant())) { changed.raise(); }
+        watches.watch(
+                ResourceType.EVENTS,
+                ResourceWatch.Scope.withField("reason", PodRefusals.FAILED_CREATE),
+                false,
+                changed::raise);
+        connected = true;
+        if (probation.isDueToEnd(clock.instant())) {
+            changed.raise();
+        }
     }
 
     /** Stops all watches after an outage. The board keeps the last observation. */
     synchronized void disconnect() {
         probation.outage(current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
-connected = false;
+        connected = false;
         current = false;
         watches.close();
     }
@@ -162,7 +174,7 @@ connected = false;
             return false;
         }
         probation.observed(snapshot.all(ResourceType.PODS), clock.instant());
-String before = board.view(connection.member()).quarantined();
+        String before = board.view(connection.member()).quarantined();
         board.update(
                 connection.member(),
                 view ->
@@ -176,7 +188,8 @@ String before = board.view(connection.member()).quarantined();
                                         context.gateway(),
                                         federation,
                                         version,
-                                        connection.catalog().kinds(), probation::readyLimit)));
+                                        connection.catalog().kinds(),
+                                        probation::readyLimit)));
         current = true;
         String now = board.view(connection.member()).quarantined();
         if (!now.isEmpty() && !now.equals(before)) {

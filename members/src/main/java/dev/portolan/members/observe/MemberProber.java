@@ -11,6 +11,10 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -18,8 +22,6 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The health loop of one member. Each probe reads the agent's Lease, which tests the API server and
@@ -84,9 +86,9 @@ public final class MemberProber implements AutoCloseable {
                         clock.instant());
         events = new HealthEvents(connection.member(), before, recorder);
         watches = new MemberWatches(connection);
-if (before.filter(member -> member.wasEverReady() && !member.isServing()).isPresent()) {
-observer.disconnect(); // the outage began under another leader
-}
+        if (before.filter(member -> member.wasEverReady() && !member.isServing()).isPresent()) {
+            observer.disconnect(); // the outage began under another leader
+        }
     }
 
     /**

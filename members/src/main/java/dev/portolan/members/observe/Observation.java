@@ -12,6 +12,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.ServiceRef;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +28,7 @@ final class Observation {
     /**
      * @param exports the exported services
      * @param version as {@code /version} gave it
-* @param readyLimit the most of a workload's pods that a move may count as ready
+     * @param readyLimit the most of a workload's pods that a move may count as ready
      */
     record Input(
             ClusterName member,
@@ -37,7 +38,8 @@ final class Observation {
             Optional<Gateway> gateway,
             FederationUid federation,
             String version,
-            Set<String> apis, ToIntFunction<List<Document>> readyLimit) {}
+            Set<String> apis,
+            ToIntFunction<List<Document>> readyLimit) {}
 
     /** The view with what the objects say now. */
     static MemberView of(MemberView before, Input input) {
@@ -58,7 +60,8 @@ final class Observation {
         return before.withObservation(
                         inventory,
                         namespaces,
-                        withPodFindings(workloads(snapshot, carried, input.intents()), carried, input),
+                        withPodFindings(
+                                workloads(snapshot, carried, input.intents()), carried, input),
                         carried,
                         ServiceReports.of(
                                 input.member(),
@@ -130,13 +133,21 @@ final class Observation {
         return workloads;
     }
 
-private static Map<ResourceKey, WorkloadReport> withPodFindings(Map<ResourceKey, WorkloadReport> reports, Map<ResourceKey, Document> carried, Input input) {
-Map<ResourceKey, List<Document>> podsByWorkload = PodIndex.byWorkload(input.snapshot());
-var refusals = new PodRefusals(input.snapshot().all(ResourceType.EVENTS));
-carried.forEach((key, live) -> {
-List<Document> pods = podsByWorkload.getOrDefault(key, List.of());
-reports.computeIfPresent(key, (_, report) -> report.with(refusals.of(key.type(), live, pods), input.readyLimit().applyAsInt(pods)));
-});
-return reports;
-}
+    private static Map<ResourceKey, WorkloadReport> withPodFindings(
+            Map<ResourceKey, WorkloadReport> reports,
+            Map<ResourceKey, Document> carried,
+            Input input) {
+        Map<ResourceKey, List<Document>> podsByWorkload = PodIndex.byWorkload(input.snapshot());
+        var refusals = new PodRefusals(input.snapshot().all(ResourceType.EVENTS));
+        carried.forEach((key, live) -> {
+            List<Document> pods = podsByWorkload.getOrDefault(key, List.of());
+            reports.computeIfPresent(
+                    key,
+                    (_, report) ->
+                            report.with(
+                                    refusals.of(key.type(), live, pods),
+                                    input.readyLimit().applyAsInt(pods)));
+        });
+        return reports;
+    }
 }

@@ -1,6 +1,7 @@
 package dev.portolan.members.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.members.apply.TemplateTypes;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Condition;
@@ -8,6 +9,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +26,7 @@ import java.util.stream.Collectors;
  */
 record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
     private static final int DEEPEST_OWNER = 8;
-private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
+    private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
 
     PodIndex {
         pods = List.copyOf(pods);
@@ -67,12 +69,13 @@ private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
     }
 
     /** Groups all pods that have not ended by the workload at the root of their owners. */
-static Map<ResourceKey, List<Document>> byWorkload(MemberSnapshot snapshot) {
-return snapshot.all(ResourceType.PODS).stream().filter(pod -> !ENDED.contains(pod.text("status", "phase")))
-.collect(Collectors.groupingBy(pod -> root(snapshot, pod)));
-}
+    static Map<ResourceKey, List<Document>> byWorkload(MemberSnapshot snapshot) {
+        return snapshot.all(ResourceType.PODS).stream()
+                .filter(pod -> !ENDED.contains(pod.text("status", "phase")))
+                .collect(Collectors.groupingBy(pod -> root(snapshot, pod)));
+    }
 
-private static Optional<Condition> refusal(Document pod) {
+    private static Optional<Condition> refusal(Document pod) {
         return pod.items("status", "conditions").stream()
                 .filter(condition ->
                         condition.path("type").asText().equals("PodScheduled")

@@ -1,8 +1,10 @@
 package dev.portolan.members.observe;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
+
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +15,9 @@ import java.util.stream.Stream;
 /**
  * Finds the workloads whose pods a member refuses to create. Pure.
  *
- * <p>Deployments and ReplicaSets have the condition {@code ReplicaFailure}. The other controllers only record a {@code FailedCreate} event, which outlives the refusal by an hour. An event therefore counts only while the controller lacks a pod and has created none since.
+ * <p>Deployments and ReplicaSets have the condition {@code ReplicaFailure}. The other controllers
+ * only record a {@code FailedCreate} event, which outlives the refusal by an hour. An event
+ * therefore counts only while the controller lacks a pod and has created none since.
  */
 final class PodRefusals {
     static final String FAILED_CREATE = "FailedCreate";
@@ -26,7 +30,10 @@ final class PodRefusals {
      */
     PodRefusals(Collection<Document> failedCreates) {
         for (Document event : failedCreates) {
-            events.merge(event.text("involvedObject", "uid"), event, (a, b) -> time(a).compareTo(time(b)) >= 0 ? a : b);
+            events.merge(
+                    event.text("involvedObject", "uid"),
+                    event,
+                    (a, b) -> time(a).compareTo(time(b)) >= 0 ? a : b);
         }
     }
 
@@ -38,30 +45,48 @@ final class PodRefusals {
     Optional<WorkloadReport.Refused> of(ResourceType type, Document workload, List<Document> pods) {
         boolean lacksReplicas = pods.size() < workload.at("spec", "replicas").asInt(1);
         if (type.equals(ResourceType.DEPLOYMENTS) || type.equals(ResourceType.REPLICA_SETS)) {
-            return trueConditions(workload).filter(condition -> condition.path("reason").asText().equals(FAILED_CREATE)).findFirst()
-                    .map(condition -> new WorkloadReport.Refused(pods.size(), lacksReplicas, condition.path("message").asText()));
+            return trueConditions(workload)
+                    .filter(condition -> condition.path("reason").asText().equals(FAILED_CREATE))
+                    .findFirst()
+                    .map(condition ->
+                            new WorkloadReport.Refused(
+                                    pods.size(),
+                                    lacksReplicas,
+                                    condition.path("message").asText()));
         }
-        if (type.equals(ResourceType.STATEFUL_SETS) && lacksReplicas && !waitsForPredecessor(workload, pods)) {
+        if (type.equals(ResourceType.STATEFUL_SETS)
+                && lacksReplicas
+                && !waitsForPredecessor(workload, pods)) {
             return fromEvent(workload, pods, true);
         }
         if (type.equals(ResourceType.JOBS) && pods.size() < wantedByJob(workload)) {
-            boolean started = !pods.isEmpty() || count(workload, "succeeded") + count(workload, "failed") > 0;
+            boolean started =
+                    !pods.isEmpty() || count(workload, "succeeded") + count(workload, "failed") > 0;
             return fromEvent(workload, pods, !started);
         }
-        if (type.equals(ResourceType.DAEMON_SETS) && pods.size() < count(workload, "desiredNumberScheduled")) {
+        if (type.equals(ResourceType.DAEMON_SETS)
+                && pods.size() < count(workload, "desiredNumberScheduled")) {
             return fromEvent(workload, pods, false);
         }
         return Optional.empty();
     }
 
-    private Optional<WorkloadReport.Refused> fromEvent(Document workload, List<Document> pods, boolean movable) {
+    private Optional<WorkloadReport.Refused> fromEvent(
+            Document workload, List<Document> pods, boolean movable) {
         return Optional.ofNullable(events.get(workload.uid()))
-                .filter(event -> pods.stream().allMatch(pod -> pod.text("metadata", "creationTimestamp").compareTo(time(event)) <= 0))
-                .map(event -> new WorkloadReport.Refused(pods.size(), movable, event.text("message")));
+                .filter(event ->
+                        pods.stream()
+                                .allMatch(pod ->
+                                        pod.text("metadata", "creationTimestamp")
+                                                        .compareTo(time(event))
+                                                <= 0))
+                .map(event ->
+                        new WorkloadReport.Refused(pods.size(), movable, event.text("message")));
     }
 
     private static boolean waitsForPredecessor(Document statefulSet, List<Document> pods) {
-        return !statefulSet.text("spec", "podManagementPolicy").equals("Parallel") && !pods.stream().allMatch(StockTaking::isReady);
+        return !statefulSet.text("spec", "podManagementPolicy").equals("Parallel")
+                && !pods.stream().allMatch(StockTaking::isReady);
     }
 
     /** Every condition of a Job means that it is suspended, ending or finished. */
@@ -70,11 +95,14 @@ final class PodRefusals {
             return 0;
         }
         int parallelism = job.at("spec", "parallelism").asInt(1);
-        return Math.min(parallelism, job.at("spec", "completions").asInt(parallelism) - count(job, "succeeded"));
+        return Math.min(
+                parallelism,
+                job.at("spec", "completions").asInt(parallelism) - count(job, "succeeded"));
     }
 
     private static Stream<JsonNode> trueConditions(Document workload) {
-        return workload.items("status", "conditions").stream().filter(condition -> condition.path("status").asText().equals("True"));
+        return workload.items("status", "conditions").stream()
+                .filter(condition -> condition.path("status").asText().equals("True"));
     }
 
     private static int count(Document workload, String field) {

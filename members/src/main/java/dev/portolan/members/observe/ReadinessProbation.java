@@ -1,6 +1,7 @@
 package dev.portolan.members.observe;
 
 import dev.portolan.model.resource.Document;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -12,7 +13,9 @@ import java.util.Set;
 /**
  * Distrusts the pod readiness that a member reports right after an outage.
  *
- * <p>After a power cut, the API server serves the old status until the kubelets and the node controller have corrected it. A move that relied on it would stop working replicas for dead ones. During probation, a pod counts only if it has become ready since the outage. Not thread-safe.
+ * <p>After a power cut, the API server serves the old status until the kubelets and the node
+ * controller have corrected it. A move that relied on it would stop working replicas for dead ones.
+ * During probation, a pod counts only if it has become ready since the outage. Not thread-safe.
  */
 final class ReadinessProbation {
     private final Duration length;
@@ -63,8 +66,13 @@ final class ReadinessProbation {
         if (!active) {
             return Integer.MAX_VALUE;
         }
-        return (int) pods.stream().filter(pod -> StockTaking.isReady(pod) && !pod.has("metadata", "deletionTimestamp"))
-                .filter(pod -> !stale.contains(readiness(pod))).count();
+        return (int)
+                pods.stream()
+                        .filter(pod ->
+                                StockTaking.isReady(pod)
+                                        && !pod.has("metadata", "deletionTimestamp"))
+                        .filter(pod -> !stale.contains(readiness(pod)))
+                        .count();
     }
 
     private void distrust(Collection<Document> pods) {
@@ -74,7 +82,10 @@ final class ReadinessProbation {
 
     /** Identifies one period of a pod's readiness without comparing clocks. */
     private static String readiness(Document pod) {
-        return pod.uid() + pod.items("status", "conditions").stream().filter(condition -> condition.path("type").asText().equals("Ready"))
-                .map(condition -> condition.path("lastTransitionTime").asText()).toList();
+        return pod.uid()
+                + pod.items("status", "conditions").stream()
+                        .filter(condition -> condition.path("type").asText().equals("Ready"))
+                        .map(condition -> condition.path("lastTransitionTime").asText())
+                        .toList();
     }
 }

@@ -6,17 +6,20 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.fabric8.kubernetes.client.informers.cache.ReducedStateItemStore;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The informer cache of one resource type in one member. Safe for use by many threads. */
 final class ResourceWatch implements ResourceEventHandler<GenericKubernetesResource> {
@@ -39,9 +42,11 @@ final class ResourceWatch implements ResourceEventHandler<GenericKubernetesResou
             return new Scope(Namespace.NONE, labels, Map.of(), false);
         }
 
-        static Scope withField(String field, String value) { return new Scope(Namespace.NONE, Map.of(), Map.of(field, value), false); }
+        static Scope withField(String field, String value) {
+            return new Scope(Namespace.NONE, Map.of(), Map.of(field, value), false);
+        }
 
-static Scope only(ResourceKey key) {
+        static Scope only(ResourceKey key) {
             return new Scope(key.namespace(), Map.of(), Map.of("metadata.name", key.name()), false);
         }
     }

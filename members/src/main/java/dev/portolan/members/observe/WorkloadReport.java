@@ -7,6 +7,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
+
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -21,8 +22,8 @@ import java.util.Set;
  * @param observed what its pods use
  * @param running how many pods it has on nodes
  * @param waiting pods that no node takes; empty where there are none
-* @param refused present while the member refuses to create pods
-* @param confirmedReady the ready pods that a move may rely on; see {@link ReadinessProbation}
+ * @param refused present while the member refuses to create pods
+ * @param confirmedReady the ready pods that a move may rely on; see {@link ReadinessProbation}
  */
 public record WorkloadReport(
         Optional<Revision> applied,
@@ -35,16 +36,17 @@ public record WorkloadReport(
         int available,
         ResourceVector observed,
         int running,
-        Optional<Waiting> waiting, Optional<Refused> refused, int confirmedReady) {
-/**
- * A refusal to create pods.
- *
- * @param accepted the number of pods that exist
- * @param movable whether another member could run the missing pods
- * @param message the member's own words
- */
-public record Refused(int accepted, boolean movable, String message) {}
-
+        Optional<Waiting> waiting,
+        Optional<Refused> refused,
+        int confirmedReady) {
+    /**
+     * A refusal to create pods.
+     *
+     * @param accepted the number of pods that exist
+     * @param movable whether another member could run the missing pods
+     * @param message the member's own words
+     */
+    public record Refused(int accepted, boolean movable, String message) {}
 
     /**
      * Pods that no node takes.
@@ -73,7 +75,9 @@ public record Refused(int accepted, boolean movable, String message) {}
                 0,
                 observed,
                 running,
-                Optional.empty(), Optional.empty(), 0);
+                Optional.empty(),
+                Optional.empty(),
+                0);
     }
 
     static WorkloadReport of(
@@ -97,12 +101,29 @@ public record Refused(int accepted, boolean movable, String message) {}
                 counts.updated(),
                 counts.available(),
                 observed,
-                running, waiting, Optional.empty(), counts.ready()); }
+                running,
+                waiting,
+                Optional.empty(),
+                counts.ready());
+    }
 
-/** Adds the findings from the workload's pods and events. */
-WorkloadReport with(Optional<Refused> refusal, int confirmed) {
-return new WorkloadReport(applied, content, settled, wanted, replicas, ready, updated, available, observed, running, waiting, refusal, Math.min(ready, confirmed));
-}
+    /** Adds the findings from the workload's pods and events. */
+    WorkloadReport with(Optional<Refused> refusal, int confirmed) {
+        return new WorkloadReport(
+                applied,
+                content,
+                settled,
+                wanted,
+                replicas,
+                ready,
+                updated,
+                available,
+                observed,
+                running,
+                waiting,
+                refusal,
+                Math.min(ready, confirmed));
+    }
 
     private record Counts(int wanted, int replicas, int ready, int updated, int available) {
         static final Counts NONE = new Counts(0, 0, 0, 0, 0);
@@ -149,5 +170,7 @@ return new WorkloadReport(applied, content, settled, wanted, replicas, ready, up
     }
 
     /** The input to the rule for moves. Ready pods above the wanted number are about to end. */
-Copy copy() { return new Copy(wanted, Math.min(wanted, confirmedReady)); }
+    Copy copy() {
+        return new Copy(wanted, Math.min(wanted, confirmedReady));
+    }
 }

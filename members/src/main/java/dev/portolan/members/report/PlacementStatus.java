@@ -12,6 +12,9 @@ import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -21,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The members' part of {@code Placement.status}: {@code clusters}, {@code Applied} and {@code
@@ -63,7 +65,11 @@ final class PlacementStatus {
     }
 
     private static List<Placement.ClusterStatus> clusters(
-            Placement placement, ResourceKey workload, Map<ClusterName, MemberView> views, Instant now) { Set<ClusterName> names = new TreeSet<>();
+            Placement placement,
+            ResourceKey workload,
+            Map<ClusterName, MemberView> views,
+            Instant now) {
+        Set<ClusterName> names = new TreeSet<>();
         placement.spec().clusters().forEach(share -> names.add(share.cluster()));
         views.forEach((name, view) -> {
             if (view.workloads().containsKey(workload)) {
@@ -72,16 +78,30 @@ final class PlacementStatus {
         });
         Map<ClusterName, Placement.ClusterStatus> before = new TreeMap<>();
         placement.status().clusters().forEach(status -> before.put(status.cluster(), status));
-        before.values().stream().filter(status -> views.containsKey(status.cluster()) && RefusalStatus.isInForce(status.refusal(), now)).forEach(status -> names.add(status.cluster()));
-List<Placement.ClusterStatus> clusters = new ArrayList<>();
+        before.values().stream()
+                .filter(status ->
+                        views.containsKey(status.cluster())
+                                && RefusalStatus.isInForce(status.refusal(), now))
+                .forEach(status -> names.add(status.cluster()));
+        List<Placement.ClusterStatus> clusters = new ArrayList<>();
         for (ClusterName name : names) {
             MemberView view = views.get(name);
             if (view == null || !view.observed()) {
                 clusters.add(unseen(name, before.get(name)));
             } else {
-                int share = placement.spec().clusters().stream().filter(assigned -> assigned.cluster().equals(name)).mapToInt(ClusterReplicas::replicas).sum();
-Optional<PodRefusal> refusal = RefusalStatus.next(Optional.ofNullable(before.get(name)).flatMap(Placement.ClusterStatus::refusal), Optional.ofNullable(view.workloads().get(workload)), share, now);
-clusters.add(seen(placement, workload, view, refusal));
+                int share =
+                        placement.spec().clusters().stream()
+                                .filter(assigned -> assigned.cluster().equals(name))
+                                .mapToInt(ClusterReplicas::replicas)
+                                .sum();
+                Optional<PodRefusal> refusal =
+                        RefusalStatus.next(
+                                Optional.ofNullable(before.get(name))
+                                        .flatMap(Placement.ClusterStatus::refusal),
+                                Optional.ofNullable(view.workloads().get(workload)),
+                                share,
+                                now);
+                clusters.add(seen(placement, workload, view, refusal));
             }
         }
         return clusters;
@@ -101,7 +121,10 @@ clusters.add(seen(placement, workload, view, refusal));
     }
 
     private static Placement.ClusterStatus seen(
-            Placement placement, ResourceKey workload, MemberView view, Optional<PodRefusal> refusal) {
+            Placement placement,
+            ResourceKey workload,
+            MemberView view,
+            Optional<PodRefusal> refusal) {
         WorkloadReport report = view.workloads().get(workload);
         boolean pods = Intent.isWorkload(workload.type());
         Optional<WorkloadReport.Waiting> waiting =
@@ -113,7 +136,8 @@ clusters.add(seen(placement, workload, view, refusal));
                 report == null ? ResourceVector.ZERO : report.observed(),
                 message(placement, workload, view),
                 waiting.map(WorkloadReport.Waiting::pods).orElse(0),
-                waiting.map(WorkloadReport.Waiting::since), refusal);
+                waiting.map(WorkloadReport.Waiting::since),
+                refusal);
     }
 
     private static String message(Placement placement, ResourceKey workload, MemberView view) {
@@ -126,7 +150,9 @@ clusters.add(seen(placement, workload, view, refusal));
             messages.add(own);
         }
         WorkloadReport report = view.workloads().get(workload);
-        if (report != null) { report.refused().ifPresent(refused -> messages.add("pods are refused: " + refused.message()));
+        if (report != null) {
+            report.refused()
+                    .ifPresent(refused -> messages.add("pods are refused: " + refused.message()));
             report.waiting()
                     .ifPresent(waiting ->
                             messages.add(

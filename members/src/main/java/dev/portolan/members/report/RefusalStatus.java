@@ -2,6 +2,7 @@ package dev.portolan.members.report;
 
 import dev.portolan.members.observe.WorkloadReport;
 import dev.portolan.model.placement.PodRefusal;
+
 import java.time.Instant;
 import java.util.Optional;
 
@@ -10,22 +11,38 @@ final class RefusalStatus {
     private RefusalStatus() {}
 
     /**
-     * Returns the refusal to store. A refusal that ended only because its replicas moved away is kept for {@link PodRefusal#RETRY_DELAY}.
+     * Returns the refusal to store. A refusal that ended only because its replicas moved away is
+     * kept for {@link PodRefusal#RETRY_DELAY}.
      *
      * @param report the workload in the member; empty if it is not there
      * @param share the replicas that the placement assigns to the member
      */
-    static Optional<PodRefusal> next(Optional<PodRefusal> stored, Optional<WorkloadReport> report, int share, Instant now) {
-        Optional<WorkloadReport.Refused> refused = report.flatMap(WorkloadReport::refused).filter(WorkloadReport.Refused::movable);
+    static Optional<PodRefusal> next(
+            Optional<PodRefusal> stored, Optional<WorkloadReport> report, int share, Instant now) {
+        Optional<WorkloadReport.Refused> refused =
+                report.flatMap(WorkloadReport::refused).filter(WorkloadReport.Refused::movable);
         if (refused.isPresent()) {
-            return Optional.of(new PodRefusal(refused.get().accepted(), refused.get().message(), stored.map(PodRefusal::since).orElse(now), Optional.empty()));
+            return Optional.of(
+                    new PodRefusal(
+                            refused.get().accepted(),
+                            refused.get().message(),
+                            stored.map(PodRefusal::since).orElse(now),
+                            Optional.empty()));
         }
         int pods = report.map(WorkloadReport::running).orElse(0);
         return stored.filter(known -> Math.max(share, pods) <= known.accepted())
                 .filter(_ -> isInForce(stored, now))
-                .map(known -> new PodRefusal(known.accepted(), known.message(), known.since(), Optional.of(known.retryAt().orElse(now.plus(PodRefusal.RETRY_DELAY)))));
+                .map(known ->
+                        new PodRefusal(
+                                known.accepted(),
+                                known.message(),
+                                known.since(),
+                                Optional.of(
+                                        known.retryAt().orElse(now.plus(PodRefusal.RETRY_DELAY)))));
     }
 
-/** Returns true if there is a refusal whose retry time has not come. */
-static boolean isInForce(Optional<PodRefusal> refusal, Instant now) { return refusal.isPresent() && refusal.get().retryAt().map(now::isBefore).orElse(true); }
+    /** Returns true if there is a refusal whose retry time has not come. */
+    static boolean isInForce(Optional<PodRefusal> refusal, Instant now) {
+        return refusal.isPresent() && refusal.get().retryAt().map(now::isBefore).orElse(true);
+    }
 }

@@ -1,36 +1,57 @@
 package dev.portolan.members.observe;
 
-import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ResourceType;
-import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
 import static dev.portolan.members.Objects.json;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceType;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+
 class PodRefusalsTest {
-    private final PodRefusals refusals = new PodRefusals(List.of(json("{'involvedObject': {'uid': 'u'}, 'message': 'quota', 'lastTimestamp': '2026-01-01T00:00:05Z'}")));
+    private final PodRefusals refusals =
+            new PodRefusals(
+                    List.of(
+                            json(
+                                    "{'involvedObject': {'uid': 'u'}, 'message': 'quota',"
+                                        + " 'lastTimestamp': '2026-01-01T00:00:05Z'}")));
 
     @Test
     void aRefusedSurgePodIsShownButMovesNothing() {
-        Document deployment = json("{'status': {'conditions': [{'type': 'ReplicaFailure', 'status': 'True', 'reason': 'FailedCreate', 'message': 'quota'}]}}");
-        assertThat(refusals.of(ResourceType.DEPLOYMENTS, deployment, List.of())).contains(refused(0, true));
-        assertThat(refusals.of(ResourceType.DEPLOYMENTS, deployment, pod(1, "True"))).contains(refused(1, false));
+        Document deployment =
+                json(
+                        "{'status': {'conditions': [{'type': 'ReplicaFailure', 'status': 'True',"
+                            + " 'reason': 'FailedCreate', 'message': 'quota'}]}}");
+        assertThat(refusals.of(ResourceType.DEPLOYMENTS, deployment, List.of()))
+                .contains(refused(0, true));
+        assertThat(refusals.of(ResourceType.DEPLOYMENTS, deployment, pod(1, "True")))
+                .contains(refused(1, false));
     }
 
     @Test
     void anEventCountsOnlyWhileTheStatefulSetIsBlockedByIt() {
         Document set = workload("'spec': {'replicas': 2}");
-        assertThat(refusals.of(ResourceType.STATEFUL_SETS, set, pod(1, "True"))).contains(refused(1, true));
-        assertThat(refusals.of(ResourceType.STATEFUL_SETS, set, pod(6, "True"))).as("a later pod was accepted").isEmpty();
-        assertThat(refusals.of(ResourceType.STATEFUL_SETS, set, pod(5, "False"))).as("waits for its first pod").isEmpty();
+        assertThat(refusals.of(ResourceType.STATEFUL_SETS, set, pod(1, "True")))
+                .contains(refused(1, true));
+        assertThat(refusals.of(ResourceType.STATEFUL_SETS, set, pod(6, "True")))
+                .as("a later pod was accepted")
+                .isEmpty();
+        assertThat(refusals.of(ResourceType.STATEFUL_SETS, set, pod(5, "False")))
+                .as("waits for its first pod")
+                .isEmpty();
     }
 
     @Test
     void aJobMovesOnlyBeforeItsFirstPod() {
         assertThat(job("'spec': {}")).contains(refused(0, true));
-        assertThat(job("'spec': {'completions': 2}, 'status': {'succeeded': 1}")).contains(refused(0, false));
-        assertThat(job("'status': {'conditions': [{'type': 'Failed', 'status': 'True'}]}")).isEmpty();
+        assertThat(job("'spec': {'completions': 2}, 'status': {'succeeded': 1}"))
+                .contains(refused(0, false));
+        assertThat(job("'status': {'conditions': [{'type': 'Failed', 'status': 'True'}]}"))
+                .isEmpty();
     }
 
     private Optional<WorkloadReport.Refused> job(String fields) {
@@ -46,9 +67,12 @@ class PodRefusalsTest {
     }
 
     private static List<Document> pod(int createdSecond, String ready) {
-        return List.of(json("""
-                {'metadata': {'creationTimestamp': '2026-01-01T00:00:0%dZ'},
-                 'status': {'conditions': [{'type': 'Ready', 'status': '%s'}]}}
-                """.formatted(createdSecond, ready)));
+        return List.of(
+                json(
+                        """
+                        {'metadata': {'creationTimestamp': '2026-01-01T00:00:0%dZ'},
+                         'status': {'conditions': [{'type': 'Ready', 'status': '%s'}]}}
+                        """
+                                .formatted(createdSecond, ready)));
     }
 }

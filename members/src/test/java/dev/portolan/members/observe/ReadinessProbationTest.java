@@ -1,13 +1,17 @@
 package dev.portolan.members.observe;
 
+import static dev.portolan.members.Objects.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import static dev.portolan.members.Objects.json;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class ReadinessProbationTest {
     private final ReadinessProbation probation = new ReadinessProbation(Duration.ofSeconds(75));
@@ -33,9 +37,11 @@ class ReadinessProbationTest {
     }
 
     private static Document pod(String uid, String readySince) {
-        return json("""
+        return json(
+                """
                 {'metadata': {'uid': '%s'}, 'status': {'conditions':
                   [{'type': 'Ready', 'status': 'True', 'lastTransitionTime': '%s'}]}}
-                """.formatted(uid, readySince));
+                """
+                        .formatted(uid, readySince));
     }
 }

@@ -12,6 +12,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.workload.ServiceRef;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +40,9 @@ public final class Views {
                         replicas,
                         ResourceVector.ofPod(new Millicores(100), Bytes.ZERO).times(replicas),
                         replicas,
-                        Optional.empty(), Optional.empty(), replicas);
+                        Optional.empty(),
+                        Optional.empty(),
+                        replicas);
         return observed(member, Map.of(workload, report), Map.of());
     }
 
@@ -62,12 +65,15 @@ public final class Views {
     }
 
     /** A Ready member that refuses all pods of a workload beyond {@code accepted}. */
-public static MemberView refusing(ClusterName member, ResourceKey workload, int accepted, String message) {
-WorkloadReport report = WorkloadReport.ofPods(ResourceVector.ZERO, accepted).with(Optional.of(new WorkloadReport.Refused(accepted, true, message)), 0);
-return observed(member, Map.of(workload, report), Map.of());
-}
+    public static MemberView refusing(
+            ClusterName member, ResourceKey workload, int accepted, String message) {
+        WorkloadReport report =
+                WorkloadReport.ofPods(ResourceVector.ZERO, accepted)
+                        .with(Optional.of(new WorkloadReport.Refused(accepted, true, message)), 0);
+        return observed(member, Map.of(workload, report), Map.of());
+    }
 
-/** A Ready member that has this service. */
+    /** A Ready member that has this service. */
     public static MemberView serving(ClusterName member, MemberService service) {
         ServiceRef ref = new ServiceRef(service.namespace(), service.spec().service());
         return observed(member, Map.of(), Map.of(ref, service));

@@ -1,5 +1,7 @@
 package dev.portolan.members.report;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.Views;
 import dev.portolan.model.cluster.ClusterName;
@@ -7,14 +9,16 @@ import dev.portolan.model.placement.PodRefusal;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Instant;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class RefusalStatusTest {
     private static final ClusterName FRA = new ClusterName("fra");
-    private static final ResourceKey WEB = new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
+    private static final ResourceKey WEB =
+            new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
 
     private Optional<PodRefusal> stored = Optional.empty();
 
@@ -24,7 +28,13 @@ class RefusalStatusTest {
         step(Views.refusing(FRA, WEB, 0, "quota"), 0, 15);
         step(Views.ready(FRA), 0, 20);
         step(Views.ready(FRA), 0, 319);
-        assertThat(stored).contains(new PodRefusal(0, "quota", Instant.EPOCH, Optional.of(Instant.ofEpochSecond(320))));
+        assertThat(stored)
+                .contains(
+                        new PodRefusal(
+                                0,
+                                "quota",
+                                Instant.EPOCH,
+                                Optional.of(Instant.ofEpochSecond(320))));
         step(Views.ready(FRA), 0, 320);
         assertThat(stored).isEmpty();
     }
@@ -37,6 +47,11 @@ class RefusalStatusTest {
     }
 
     private void step(MemberView view, int share, int second) {
-        stored = RefusalStatus.next(stored, Optional.ofNullable(view.workloads().get(WEB)), share, Instant.ofEpochSecond(second));
+        stored =
+                RefusalStatus.next(
+                        stored,
+                        Optional.ofNullable(view.workloads().get(WEB)),
+                        share,
+                        Instant.ofEpochSecond(second));
     }
 }

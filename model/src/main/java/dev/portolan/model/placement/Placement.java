@@ -10,6 +10,9 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.workload.WorkloadRef;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -17,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A decision in force and what has become of it ({@code portolan.dev/v1alpha1 Placement}); written
@@ -178,7 +180,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      * @param message what keeps it from being applied or ready; empty where all is well
      * @param pending pods that no node there takes
      * @param pendingSince when the first of them was refused
-* @param refusal present if the cluster refuses to create pods, or did so recently
+     * @param refusal present if the cluster refuses to create pods, or did so recently
      */
     public record ClusterStatus(
             ClusterName cluster,
@@ -187,7 +189,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             ResourceVector observed,
             String message,
             int pending,
-            Optional<Instant> pendingSince, Optional<PodRefusal> refusal) {
+            Optional<Instant> pendingSince,
+            Optional<PodRefusal> refusal) {
         /** After that long what is pending is placed anew. */
         public static final Duration PENDING_LIMIT = Duration.ofMinutes(5);
 
@@ -195,7 +198,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             applied = applied == null ? Optional.empty() : applied;
             observed = observed == null ? ResourceVector.ZERO : observed;
             message = message == null ? "" : message;
-            pendingSince = pendingSince == null ? Optional.empty() : pendingSince; refusal = refusal == null ? Optional.empty() : refusal;
+            pendingSince = pendingSince == null ? Optional.empty() : pendingSince;
+            refusal = refusal == null ? Optional.empty() : refusal;
         }
 
         /** Where no pod is pending. */

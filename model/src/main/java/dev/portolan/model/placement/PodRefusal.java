@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A member's refusal to create a workload's pods, for example by a ResourceQuota, pod security admission, a LimitRange or a webhook.
+ * A member's refusal to create a workload's pods, for example by a ResourceQuota, pod security
+ * admission, a LimitRange or a webhook.
  *
  * @param accepted the number of pods that the member did create, which limits its share
  * @param message the member's own words

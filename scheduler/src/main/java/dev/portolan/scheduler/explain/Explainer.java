@@ -12,6 +12,9 @@ import dev.portolan.scheduler.filter.Filter;
 import dev.portolan.scheduler.filter.QuotaFilter;
 import dev.portolan.scheduler.filter.Ruling;
 import dev.portolan.scheduler.fleet.Scene;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +24,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the plan of a decision, and puts it in words: the whole at once, since everybody reads
@@ -203,7 +205,8 @@ public final class Explainer {
             case STAYS ->
                     "keeps "
                             + share
-                            + " of its " + (scene.current(cluster) + scene.refused(cluster))
+                            + " of its "
+                            + (scene.current(cluster) + scene.refused(cluster))
                             + " and takes nothing new: "
                             + refusal(cluster);
             case LEAVES, BARRED ->

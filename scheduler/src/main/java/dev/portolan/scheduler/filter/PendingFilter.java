@@ -2,6 +2,7 @@ package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.placement.Placement;
 import dev.portolan.scheduler.fleet.Scene;
+
 import java.util.Optional;
 
 /**
@@ -23,15 +24,19 @@ public final class PendingFilter implements Filter {
 
     @Override
     public String refusal(Scene scene, int cluster) {
-        return report(scene, cluster)
-                .map(PendingFilter::describe).orElse(""); }
+        return report(scene, cluster).map(PendingFilter::describe).orElse("");
+    }
 
-private static String describe(Placement.ClusterStatus seen) {
-if (seen.refusal().isPresent()) {
-return seen.cluster() + " refuses its pods: " + seen.refusal().get().message();
-}
-return seen.pending() + " of its pods have been pending on " + seen.cluster() + " since " + seen.pendingSince().map(Object::toString).orElse("long ago");
-}
+    private static String describe(Placement.ClusterStatus seen) {
+        if (seen.refusal().isPresent()) {
+            return seen.cluster() + " refuses its pods: " + seen.refusal().get().message();
+        }
+        return seen.pending()
+                + " of its pods have been pending on "
+                + seen.cluster()
+                + " since "
+                + seen.pendingSince().map(Object::toString).orElse("long ago");
+    }
 
     private static Optional<Placement.ClusterStatus> report(Scene scene, int cluster) {
         return scene.request().current().stream()

@@ -5,6 +5,7 @@ import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.FleetView;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
+
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -24,7 +25,7 @@ public final class Scene {
     private final Instant now;
     private final int[] replicas;
     private final BitSet stuck = new BitSet();
-private final Map<Integer, Integer> refused = new HashMap<>();
+    private final Map<Integer, Integer> refused = new HashMap<>();
     private final Room room;
     private final Allowance allowance;
 
@@ -53,27 +54,37 @@ private final Map<Integer, Integer> refused = new HashMap<>();
     }
 
     /** Takes replicas that have long been pending or refused off their cluster. */
-private void leave(Placement.ClusterStatus seen) {
-int cluster = fleet.position(seen.cluster());
-if (cluster < 0) { return; }
-if (replicas[cluster] > 0 && seen.pendingUntil().filter(until -> !until.isAfter(now)).isPresent()) {
-// The report may still count pending pods that an earlier decision has moved.
-replicas[cluster] = Math.min(replicas[cluster], Math.max(seen.ready(), replicas[cluster] - seen.pending()));
-stuck.set(cluster);
-}
-seen.refusal().filter(refusal -> !refusal.movesAt().isAfter(now)).ifPresent(refusal -> limit(cluster, refusal.accepted()));
-}
+    private void leave(Placement.ClusterStatus seen) {
+        int cluster = fleet.position(seen.cluster());
+        if (cluster < 0) {
+            return;
+        }
+        if (replicas[cluster] > 0
+                && seen.pendingUntil().filter(until -> !until.isAfter(now)).isPresent()) {
+            // The report may still count pending pods that an earlier decision has moved.
+            replicas[cluster] =
+                    Math.min(
+                            replicas[cluster],
+                            Math.max(seen.ready(), replicas[cluster] - seen.pending()));
+            stuck.set(cluster);
+        }
+        seen.refusal()
+                .filter(refusal -> !refusal.movesAt().isAfter(now))
+                .ifPresent(refusal -> limit(cluster, refusal.accepted()));
+    }
 
-private void limit(int cluster, int accepted) {
-refused.put(cluster, Math.max(0, replicas[cluster] - accepted));
-replicas[cluster] = Math.min(replicas[cluster], accepted);
-stuck.set(cluster);
-}
+    private void limit(int cluster, int accepted) {
+        refused.put(cluster, Math.max(0, replicas[cluster] - accepted));
+        replicas[cluster] = Math.min(replicas[cluster], accepted);
+        stuck.set(cluster);
+    }
 
-/** Replicas of a cluster's share that it refuses to create; not part of {@link #current}. */
-public int refused(int cluster) { return refused.getOrDefault(cluster, 0); }
+    /** Replicas of a cluster's share that it refuses to create; not part of {@link #current}. */
+    public int refused(int cluster) {
+        return refused.getOrDefault(cluster, 0);
+    }
 
-/** Clusters where replicas have long been pending or refused. */
+    /** Clusters where replicas have long been pending or refused. */
     public int[] stuck() {
         return stuck.stream().toArray();
     }
