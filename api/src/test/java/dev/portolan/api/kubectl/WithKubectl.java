@@ -1,5 +1,6 @@
 package dev.portolan.api.kubectl;
 
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import dev.portolan.api.RunningServer;
 import dev.portolan.model.fixture.ExternalPrograms;
 
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * Hands tests a kubectl in a namespace of their own, and the server it talks to: one for all
  * classes. Tests are skipped where no kubectl is installed.
  */
-final class WithKubectl implements ParameterResolver {
+final class WithKubectl implements BeforeAllCallback, ParameterResolver {
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
 
     /** The server and the files of its client. */
@@ -83,4 +84,7 @@ final class WithKubectl implements ParameterResolver {
                 ? session.newKubectl()
                 : session.server();
     }
+
+/** Checks for kubectl early: JUnit turns a skip during parameter resolution into a failure. */
+@Override public void beforeAll(ExtensionContext context) { ExternalPrograms.require("kubectl"); }
 }
