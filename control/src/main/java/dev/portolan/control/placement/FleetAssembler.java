@@ -63,7 +63,7 @@ final class FleetAssembler {
         }
     }
 
-    private record Known(Placement placement, Optional<Workload> workload) {}
+    private record Known(Placement placement, Optional<Workload> workload, Map<ClusterName, ResourceVector> releasing) {}
 
     /**
      * @param neighbourhood an empty one
@@ -94,11 +94,17 @@ final class FleetAssembler {
         }
     }
 
-    /** Adds a placement that is not there. */
-    void put(Placement placement, Optional<Workload> workload) {
-        ResourceKey key = placement.key();
-        placements.put(key, new Known(placement, workload));
-        count(placement, 1);
+    /**
+ * Adds a placement that is not there.
+ *
+ * @param replaced the stored placement, if {@code placement} is still in flight. Its reservations stay claimed: the commit may be refused, and the state machine checks only a cluster's totals, so it would not notice a node that is sold twice.
+ */
+void put(Placement placement, Optional<Placement> replaced, Optional<Workload> workload) {
+ResourceKey key = placement.key();
+var releasing = replaced.map(stored -> releasing(stored, placement)).orElse(Map.of());
+placements.put(key, new Known(placement, workload, releasing));
+count(placement, 1);
+countReleasing(releasing, 1);
         neighbourhood.put(placement);
         workload.ifPresent(known -> {
             known.serves().forEach(ref -> index(serving, ref).add(key));
@@ -112,7 +118,7 @@ final class FleetAssembler {
         if (before == null) {
             return;
         }
-        count(before.placement(), -1);
+        count(before.placement(), -1);countReleasing(before.releasing(), -1);
         neighbourhood.remove(before.placement());
         before.workload()
                 .ifPresent(known -> {
@@ -245,7 +251,26 @@ final class FleetAssembler {
         return leaving;
     }
 
-    private Held heldOn(ClusterName cluster) {
+    /** Returns the stored reservations that the next decision neither keeps nor sees in use. */
+private static Map<ClusterName, ResourceVector> releasing(Placement stored, Placement next) {
+Map<ClusterName, ResourceVector> counted = leaving(next);
+next.spec().clusters().forEach(share -> counted.merge(share.cluster(), next.spec().request().times(share.replicas()), ResourceVector::plus));
+Map<ClusterName, ResourceVector> releasing = new HashMap<>();
+for (ClusterReplicas share : stored.spec().clusters()) {
+releasing.put(share.cluster(), beyond(stored.spec().request().times(share.replicas()), counted.getOrDefault(share.cluster(), ResourceVector.ZERO)));
+}
+return releasing;
+}
+
+private void countReleasing(Map<ClusterName, ResourceVector> releasing, int sign) {
+releasing.forEach((cluster, amount) -> {
+ResourceVector signed = amount.times(sign);
+heldOn(cluster).add(signed, signed);
+heldOn(cluster).leave(signed);
+});
+}
+
+private Held heldOn(ClusterName cluster) {
         return heldOn.computeIfAbsent(cluster, name -> new Held());
     }
 

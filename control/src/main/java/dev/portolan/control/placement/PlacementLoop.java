@@ -1,5 +1,6 @@
 package dev.portolan.control.placement;
 
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementPreview;
@@ -165,9 +166,8 @@ public final class PlacementLoop {
         switch (answered.outcome()) {
             case PlanCommitter.Committed committed -> {
                 retries.done(key);
-                if (mirror.get(key)
-                        .filter(object -> !committed.revision().isAfter(object.revision()))
-                        .isPresent()) {
+                // The watch can outrun the answer, so the next decision may be in flight already.
+if (underWay.contains(key) && mirror.get(key).filter(object -> !committed.revision().isAfter(object.revision())).isPresent() && underWay.isIn(key, Optional.of(Placement.read(answered.effect().commit().placement())))) {
                     underWay.remove(key);
                 }
             }

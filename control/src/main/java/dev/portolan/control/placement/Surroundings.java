@@ -140,7 +140,7 @@ final class Surroundings {
         fleet.remove(key);
         inForce.ifPresentOrElse(
                 placement -> {
-                    fleet.put(placement, workloads.known(key));
+                    fleet.put(placement, underWay.contains(key) ? mirror.placement(key) : Optional.empty(), workloads.known(key));
                     quotas.put(placement);
                 },
                 () -> quotas.remove(key));
