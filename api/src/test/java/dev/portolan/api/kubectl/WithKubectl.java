@@ -1,9 +1,9 @@
 package dev.portolan.api.kubectl;
 
-import org.junit.jupiter.api.extension.BeforeAllCallback;
 import dev.portolan.api.RunningServer;
 import dev.portolan.model.fixture.ExternalPrograms;
 
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -85,6 +85,9 @@ final class WithKubectl implements BeforeAllCallback, ParameterResolver {
                 : session.server();
     }
 
-/** Checks for kubectl early: JUnit turns a skip during parameter resolution into a failure. */
-@Override public void beforeAll(ExtensionContext context) { ExternalPrograms.require("kubectl"); }
+    /** Checks for kubectl early: JUnit turns a skip during parameter resolution into a failure. */
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        ExternalPrograms.require("kubectl");
+    }
 }

@@ -44,7 +44,9 @@ record ClusterDigest(
             Double old = known.get(sample.to());
             latency.put(
                     sample.to(),
-                    old != null && isNear(old, sample.p50Millis()) ? old : sample.p50Millis());
+                    old != null && isNear(old, sample.sustainedMillis())
+                            ? old
+                            : sample.sustainedMillis());
         }
         return new ClusterDigest(
                 member.isReady(),

@@ -63,7 +63,10 @@ final class FleetAssembler {
         }
     }
 
-    private record Known(Placement placement, Optional<Workload> workload, Map<ClusterName, ResourceVector> releasing) {}
+    private record Known(
+            Placement placement,
+            Optional<Workload> workload,
+            Map<ClusterName, ResourceVector> releasing) {}
 
     /**
      * @param neighbourhood an empty one
@@ -95,16 +98,18 @@ final class FleetAssembler {
     }
 
     /**
- * Adds a placement that is not there.
- *
- * @param replaced the stored placement, if {@code placement} is still in flight. Its reservations stay claimed: the commit may be refused, and the state machine checks only a cluster's totals, so it would not notice a node that is sold twice.
- */
-void put(Placement placement, Optional<Placement> replaced, Optional<Workload> workload) {
-ResourceKey key = placement.key();
-var releasing = replaced.map(stored -> releasing(stored, placement)).orElse(Map.of());
-placements.put(key, new Known(placement, workload, releasing));
-count(placement, 1);
-countReleasing(releasing, 1);
+     * Adds a placement that is not there.
+     *
+     * @param replaced the stored placement, if {@code placement} is still in flight. Its
+     *     reservations stay claimed: the commit may be refused, and the state machine checks only a
+     *     cluster's totals, so it would not notice a node that is sold twice.
+     */
+    void put(Placement placement, Optional<Placement> replaced, Optional<Workload> workload) {
+        ResourceKey key = placement.key();
+        var releasing = replaced.map(stored -> releasing(stored, placement)).orElse(Map.of());
+        placements.put(key, new Known(placement, workload, releasing));
+        count(placement, 1);
+        countReleasing(releasing, 1);
         neighbourhood.put(placement);
         workload.ifPresent(known -> {
             known.serves().forEach(ref -> index(serving, ref).add(key));
@@ -118,7 +123,8 @@ countReleasing(releasing, 1);
         if (before == null) {
             return;
         }
-        count(before.placement(), -1);countReleasing(before.releasing(), -1);
+        count(before.placement(), -1);
+        countReleasing(before.releasing(), -1);
         neighbourhood.remove(before.placement());
         before.workload()
                 .ifPresent(known -> {
@@ -252,25 +258,35 @@ countReleasing(releasing, 1);
     }
 
     /** Returns the stored reservations that the next decision neither keeps nor sees in use. */
-private static Map<ClusterName, ResourceVector> releasing(Placement stored, Placement next) {
-Map<ClusterName, ResourceVector> counted = leaving(next);
-next.spec().clusters().forEach(share -> counted.merge(share.cluster(), next.spec().request().times(share.replicas()), ResourceVector::plus));
-Map<ClusterName, ResourceVector> releasing = new HashMap<>();
-for (ClusterReplicas share : stored.spec().clusters()) {
-releasing.put(share.cluster(), beyond(stored.spec().request().times(share.replicas()), counted.getOrDefault(share.cluster(), ResourceVector.ZERO)));
-}
-return releasing;
-}
+    private static Map<ClusterName, ResourceVector> releasing(Placement stored, Placement next) {
+        Map<ClusterName, ResourceVector> counted = leaving(next);
+        next.spec()
+                .clusters()
+                .forEach(share ->
+                        counted.merge(
+                                share.cluster(),
+                                next.spec().request().times(share.replicas()),
+                                ResourceVector::plus));
+        Map<ClusterName, ResourceVector> releasing = new HashMap<>();
+        for (ClusterReplicas share : stored.spec().clusters()) {
+            releasing.put(
+                    share.cluster(),
+                    beyond(
+                            stored.spec().request().times(share.replicas()),
+                            counted.getOrDefault(share.cluster(), ResourceVector.ZERO)));
+        }
+        return releasing;
+    }
 
-private void countReleasing(Map<ClusterName, ResourceVector> releasing, int sign) {
-releasing.forEach((cluster, amount) -> {
-ResourceVector signed = amount.times(sign);
-heldOn(cluster).add(signed, signed);
-heldOn(cluster).leave(signed);
-});
-}
+    private void countReleasing(Map<ClusterName, ResourceVector> releasing, int sign) {
+        releasing.forEach((cluster, amount) -> {
+            ResourceVector signed = amount.times(sign);
+            heldOn(cluster).add(signed, signed);
+            heldOn(cluster).leave(signed);
+        });
+    }
 
-private Held heldOn(ClusterName cluster) {
+    private Held heldOn(ClusterName cluster) {
         return heldOn.computeIfAbsent(cluster, name -> new Held());
     }
 

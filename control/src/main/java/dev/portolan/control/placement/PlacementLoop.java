@@ -1,7 +1,7 @@
 package dev.portolan.control.placement;
 
-import dev.portolan.model.placement.Placement;
 import dev.portolan.model.control.Term;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.PlacementPreview;
 import dev.portolan.model.placement.PlanCommitter;
@@ -167,7 +167,14 @@ public final class PlacementLoop {
             case PlanCommitter.Committed committed -> {
                 retries.done(key);
                 // The watch can outrun the answer, so the next decision may be in flight already.
-if (underWay.contains(key) && mirror.get(key).filter(object -> !committed.revision().isAfter(object.revision())).isPresent() && underWay.isIn(key, Optional.of(Placement.read(answered.effect().commit().placement())))) {
+                if (underWay.contains(key)
+                        && mirror.get(key)
+                                .filter(object -> !committed.revision().isAfter(object.revision()))
+                                .isPresent()
+                        && underWay.isIn(
+                                key,
+                                Optional.of(
+                                        Placement.read(answered.effect().commit().placement())))) {
                     underWay.remove(key);
                 }
             }

@@ -140,7 +140,10 @@ final class Surroundings {
         fleet.remove(key);
         inForce.ifPresentOrElse(
                 placement -> {
-                    fleet.put(placement, underWay.contains(key) ? mirror.placement(key) : Optional.empty(), workloads.known(key));
+                    fleet.put(
+                            placement,
+                            underWay.contains(key) ? mirror.placement(key) : Optional.empty(),
+                            workloads.known(key));
                     quotas.put(placement);
                 },
                 () -> quotas.remove(key));

@@ -246,7 +246,9 @@ public final class Demo implements AutoCloseable {
         Optional<Readiness> ready =
                 patience.await(
                         SETTLED,
-                        () -> Optional.of(federation.readiness()).filter(Readiness::isComplete));
+                        () ->
+                                Optional.of(federation.readiness())
+                                        .filter(shop -> shop.isComplete() && shop.leaving() == 0));
         Readiness now = ready.orElseGet(federation::readiness);
         narrator.say(
                 (ready.isPresent()

@@ -26,9 +26,9 @@ import java.util.List;
  * Customers in Virginia, work in Frankfurt or London: what follows when the way to one of them
  * becomes longer, from the probes inside the members to the placement and the answers of DNS.
  */
-@Timeout(200)
+@Timeout(300)
 class ChangedDelayIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration SOON = Duration.ofSeconds(90);
     private static final int NETWORK = 32;
     private static final double NEAR = 20;
     private static final double FAR = 220;

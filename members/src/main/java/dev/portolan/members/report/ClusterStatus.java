@@ -68,17 +68,14 @@ final class ClusterStatus {
                 inventory.map(Inventory::allocatable).orElse(before.allocatable()),
                 inventory.map(Inventory::foreign).orElse(before.foreign()),
                 inventory.map(Inventory::storage).orElse(before.storage()),
-                latency(before.latency(), view.report().latency()),
+                LatencyDamping.next(before.latency(), view.report().latency(), now),
                 conditions.equals(before.conditions())
                         ? before.heartbeat()
                         : view.health().agent().heartbeat().or(before::heartbeat),
                 unreachable(before, view));
     }
 
-    /** The reported samples, each at its stored value while it has not moved past the jitter. */
-    static List<LatencySample> latency(List<LatencySample> before, List<LatencySample> now) {
-        return now.isEmpty() ? before : LatencyJitter.filter(before, now);
-    }
+
 
     /** The last report of a stopped agent must not keep traffic from a peer for ever. */
     private static List<ClusterName> unreachable(MemberCluster.Status before, MemberView view) {

@@ -34,7 +34,9 @@ class ClusterStatusTest {
         "0.1, 0.5, 0.1"
     })
     void writesALatencyOnlyPastItsJitter(double stored, double measured, double written) {
-        assertThat(ClusterStatus.latency(List.of(sample(stored)), List.of(sample(measured))))
+        assertThat(
+                        LatencyDamping.next(
+                                List.of(sample(stored)), List.of(sample(measured)), Instant.EPOCH))
                 .extracting(LatencySample::p50Millis)
                 .containsExactly(written);
     }

@@ -1,6 +1,7 @@
 package dev.portolan.model.cluster;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The measured round trip from one member to another. Not symmetric.
@@ -10,6 +11,41 @@ import java.time.Instant;
  * @param p99Millis their 99th percentile, in milliseconds
  * @param samples how many probes that is
  * @param measuredAt when the last of them ended
+ * @param rise present while the median has risen too recently to count for placement
  */
 public record LatencySample(
-        ClusterName to, double p50Millis, double p99Millis, int samples, Instant measuredAt) {}
+        ClusterName to,
+        double p50Millis,
+        double p99Millis,
+        int samples,
+        Instant measuredAt,
+        Optional<Rise> rise) {
+    public LatencySample {
+        rise = rise == null ? Optional.empty() : rise;
+    }
+
+    /** Creates a sample as an agent measures it. */
+    public LatencySample(
+            ClusterName to, double p50Millis, double p99Millis, int samples, Instant measuredAt) {
+        this(to, p50Millis, p99Millis, samples, measuredAt, Optional.empty());
+    }
+
+    /**
+     * An increase of the median that may still turn out to be a spike.
+     *
+     * @param fromMillis the median before the increase
+     * @param lowestMillis the lowest median since the increase
+     */
+    public record Rise(double fromMillis, double lowestMillis, Instant since) {}
+
+    /**
+     * Returns the median without spikes. Placement uses this value; DNS uses the current median.
+     */
+    public double sustainedMillis() {
+        return rise.isPresent() ? rise.get().fromMillis() : p50Millis;
+    }
+
+    public LatencySample withRise(Optional<Rise> next) {
+        return new LatencySample(to, p50Millis, p99Millis, samples, measuredAt, next);
+    }
+}

@@ -33,7 +33,7 @@ public final class RoundTrips {
                     known.stream()
                             .mapToInt(sample -> positions.getOrDefault(sample.to(), -1))
                             .toArray();
-            millis = known.stream().mapToDouble(LatencySample::p50Millis).toArray();
+            millis = known.stream().mapToDouble(LatencySample::sustainedMillis).toArray();
         }
 
         double find(int other) {

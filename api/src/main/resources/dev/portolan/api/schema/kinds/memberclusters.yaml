@@ -142,6 +142,13 @@ spec:
                     properties:
                       to: {$ref: dev.portolan.ClusterName, description: The other member.}
                       p50Millis: {type: number, format: double, description: "The median of the recent probes, in milliseconds."}
+                      rise:
+                        type: object
+                        description: An increase of the median that has not lasted long enough to count for placement.
+                        properties:
+                          fromMillis: {type: number, format: double, description: "The median before the increase, which placement still uses."}
+                          lowestMillis: {type: number, format: double, description: The lowest median since the increase.}
+                          since: {type: string, format: date-time, description: The start of the increase.}
                       p99Millis: {type: number, format: double, description: "Their 99th percentile, in milliseconds."}
                       samples: {type: integer, format: int32, description: How many probes that is.}
                       measuredAt: {type: string, format: date-time, description: When the last of them ended.}

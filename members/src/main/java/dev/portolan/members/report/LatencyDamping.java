@@ -1,0 +1,62 @@
+package dev.portolan.members.report;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.LatencySample;
+import dev.portolan.model.cluster.LatencySample.Rise;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Filters measured round trips before they are stored. Jitter is dropped. An increase is stored at
+ * once, but counts for placement only after {@link #HOLD}. A decrease counts at once, because load
+ * and queueing only ever add delay. Pure: the state is in the samples, and survives a leader
+ * change.
+ */
+final class LatencyDamping {
+    static final Duration HOLD = Duration.ofSeconds(30);
+
+    /** A median that moves by less than this share of itself is jitter. */
+    private static final double JITTER_SHARE = 0.10;
+
+    private static final double JITTER_MILLIS = 0.5;
+
+    private LatencyDamping() {}
+
+    /** Returns the samples to store. Without measurements, the stored ones remain. */
+    static List<LatencySample> next(
+            List<LatencySample> stored, List<LatencySample> measured, Instant now) {
+        if (measured.isEmpty()) {
+            return stored;
+        }
+        Map<ClusterName, LatencySample> known = new HashMap<>();
+        stored.forEach(sample -> known.put(sample.to(), sample));
+        return measured.stream()
+                .map(sample -> sample.withRise(Optional.empty()))
+                .map(sample -> next(known.getOrDefault(sample.to(), sample), sample, now))
+                .toList();
+    }
+
+    private static LatencySample next(LatencySample stored, LatencySample measured, Instant now) {
+        LatencySample current =
+                isJitter(stored.p50Millis(), measured.p50Millis()) ? stored : measured;
+        double median = current.p50Millis();
+        Rise before = stored.rise().orElseGet(() -> new Rise(stored.p50Millis(), median, now));
+        double lowest = Math.min(before.lowestMillis(), median);
+        Rise rise =
+                now.isBefore(before.since().plus(HOLD))
+                        ? new Rise(before.fromMillis(), lowest, before.since())
+                        : new Rise(lowest, median, now);
+        boolean elevated = median > rise.fromMillis() && !isJitter(rise.fromMillis(), median);
+        return current.withRise(elevated ? Optional.of(rise) : Optional.empty());
+    }
+
+    private static boolean isJitter(double storedMillis, double measuredMillis) {
+        double moved = Math.abs(storedMillis - measuredMillis);
+        return moved < JITTER_MILLIS || moved < JITTER_SHARE * storedMillis;
+    }
+}
