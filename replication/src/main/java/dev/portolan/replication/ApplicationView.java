@@ -81,4 +81,14 @@ public record ApplicationView(
         MemberCluster cluster = members.get(member);
         return cluster != null && cluster.isReady();
     }
+
+    /**
+     * Returns true if the member has reported its APIs, and the volume agent's is not among them.
+     */
+    boolean lacksVolumeApi(ClusterName member) {
+        MemberCluster cluster = members.get(member);
+        return cluster != null
+                && !cluster.status().apis().isEmpty()
+                && !cluster.status().apis().contains(VolumeGroup.API);
+    }
 }

@@ -29,6 +29,26 @@ final class FirstGrant {
                             + context.application().spec().workload().name()
                             + " has been placed");
         }
+        if (context.view().lacksVolumeApi(place.get())) {
+            return waits(
+                    memory,
+                    place.get()
+                            + " has no volume agent (it does not serve VolumeGroup), so nothing is"
+                            + " replicated; the workload stays with its data");
+        }
+        long members =
+                context.view().placement().stream()
+                        .flatMap(placement -> placement.spec().clusters().stream())
+                        .filter(share -> share.replicas() > 0)
+                        .count();
+        if (members > 1) {
+            return waits(
+                    memory,
+                    "the workload has volumes on "
+                            + members
+                            + " members, but protection needs a single primary; scale it down to"
+                            + " one member");
+        }
         if (!context.view().isReady(place.get())) {
             return waits(
                     memory, "waits until " + place.get() + ", where the workload is, is ready");

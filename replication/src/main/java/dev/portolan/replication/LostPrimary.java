@@ -140,7 +140,11 @@ final class LostPrimary {
     }
 
     private static GroupStep waits(Situation situation, String reason) {
-        return situation.fenced(Phase.Fenced, reason);
+        // Without an agent that enforces the lease, the lost primary goes on writing.
+        boolean enforced = situation.context().application().status().primary().isPresent();
+        return enforced
+                ? situation.fenced(Phase.Fenced, reason)
+                : situation.unsettled(Phase.Protecting, reason);
     }
 
     private static String seconds(Duration duration) {

@@ -26,11 +26,8 @@ import java.util.Set;
  * near. What has been chosen stays chosen while it may. Pure; equal input gives an equal choice.
  */
 public final class ReplicationPlanner {
-    /**
-     * The scheduler's filter that keeps a protected workload on its primary: it refuses every
-     * replica by definition, so it does not speak against one.
-     */
-    static final String PRIMARY_FILTER = "primary";
+    /** Scheduler filters that refuse a cluster only because the data is elsewhere. */
+    private static final Set<String> DATA_FILTERS = Set.of("primary", "volume-affinity");
 
     private final ReplicationOptions options;
 
@@ -172,7 +169,7 @@ public final class ReplicationPlanner {
     }
 
     private static boolean couldRun(Verdict verdict) {
-        return verdict.refusedBy().isEmpty() || verdict.refusedBy().equals(PRIMARY_FILTER);
+        return verdict.refusedBy().isEmpty() || DATA_FILTERS.contains(verdict.refusedBy());
     }
 
     /** A member's own name for the federation's class of a replica. */

@@ -56,15 +56,7 @@ public final class ReplicationStep {
     public Next step(State state, ApplicationView view, Moment now, Term term) {
         if (view.policy().isEmpty()) {
             Status before = view.application().status();
-            Status status =
-                    new Status(
-                            before.primary(),
-                            before.epoch(),
-                            Phase.Protecting.name(),
-                            "there is no ReplicationPolicy "
-                                    + view.application().spec().policyRef(),
-                            before.replicas(),
-                            before.conditions());
+            Status status = StatusReport.withoutPolicy(view.application(), now.wall());
             return new Next(
                     state, status.equals(before) ? List.of() : List.of(new Effect.Report(status)));
         }

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.EpochBook.Grant;
+import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ProtectedApplication.Replica;
 import dev.portolan.model.volume.ProtectedApplication.Status;
 
@@ -32,27 +33,21 @@ final class StatusReport {
                         .orElse(before.epoch());
         List<Replica> replicas = Replicas.of(view, steps, now);
         List<Condition> conditions = before.conditions();
+        boolean noAgent = view.placedOn().filter(view::lacksVolumeApi).isPresent();
         boolean isProtected = steps.stream().allMatch(step -> step.phase() == Phase.Protected);
         conditions =
                 Condition.of(
                                 ReplicationStep.PROTECTED,
                                 isProtected,
-                                isProtected ? "Replicated" : worst.phase().name(),
+                                isProtected
+                                        ? "Replicated"
+                                        : noAgent ? "NoVolumeAgent" : worst.phase().name(),
                                 worst.reason(),
                                 now)
                         .mergeInto(conditions);
         conditions = rpo(context, replicas, now).mergeInto(conditions);
-        boolean fenced = steps.stream().allMatch(GroupStep::fenced);
         conditions =
-                Condition.of(
-                                ReplicationStep.FENCED,
-                                fenced,
-                                fenced ? "OneWriter" : "Moving",
-                                fenced
-                                        ? "nobody but the primary of the epoch can write"
-                                        : "the lease of an older epoch may still run",
-                                now)
-                        .mergeInto(conditions);
+                fenced(steps, primary.or(before::primary).isPresent(), now).mergeInto(conditions);
         return new Status(
                 primary.or(before::primary),
                 epoch,
@@ -60,6 +55,46 @@ final class StatusReport {
                 worst.reason(),
                 replicas,
                 conditions);
+    }
+
+    /** Returns the status while the policy is missing: nothing is checked, so nothing is True. */
+    static Status withoutPolicy(ProtectedApplication application, Instant now) {
+        Status before = application.status();
+        String message = "there is no ReplicationPolicy " + application.spec().policyRef();
+        List<Condition> conditions =
+                Condition.of(ReplicationStep.PROTECTED, false, "NoPolicy", message, now)
+                        .mergeInto(before.conditions());
+        for (String type : List.of(ReplicationStep.RPO_MET, ReplicationStep.FENCED)) {
+            conditions =
+                    new Condition(type, "Unknown", "NoPolicy", message, now).mergeInto(conditions);
+        }
+        return new Status(
+                before.primary(),
+                before.epoch(),
+                Phase.Protecting.name(),
+                message,
+                before.replicas(),
+                conditions);
+    }
+
+    /**
+     * @param confirmed whether an agent has ever reported writing under a lease
+     */
+    private static Condition fenced(List<GroupStep> steps, boolean confirmed, Instant now) {
+        String type = ReplicationStep.FENCED;
+        if (!confirmed) {
+            return Condition.of(
+                    type,
+                    false,
+                    "NotEnforced",
+                    "no volume agent has confirmed that it enforces the lease",
+                    now);
+        }
+        return steps.stream().allMatch(GroupStep::fenced)
+                ? Condition.of(
+                        type, true, "OneWriter", "only the primary of the epoch can write", now)
+                : Condition.of(
+                        type, false, "Moving", "the lease of an older epoch may still run", now);
     }
 
     /** From best to worst. */

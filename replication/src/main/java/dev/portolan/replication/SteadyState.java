@@ -34,7 +34,10 @@ final class SteadyState {
         orders.changedFor(grant.primary()).ifPresent(effects::add);
         effects.addAll(orders.toOthers());
         if (!writable) {
-            String why = part.status().message();
+            String why =
+                    part.status().equals(VolumeGroup.Status.EMPTY)
+                            ? "no volume agent has answered there"
+                            : part.status().message();
             return situation
                     .fenced(situation.moving(), grant.reason() + (why.isEmpty() ? "" : "; " + why))
                     .after(effects);

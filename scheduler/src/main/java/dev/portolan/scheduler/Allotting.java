@@ -54,6 +54,9 @@ final class Allotting {
             duplicate(spreading());
         } else {
             divide(spreading());
+            if (!scene.request().pinnedByVolumes().isEmpty()) {
+                return new StatefulDivision(standings, allotment).divide(admitted());
+            }
         }
         if (rule.allOrNothing() && !scene.isPlaced() && unplaced() > 0) {
             allotment.withhold();

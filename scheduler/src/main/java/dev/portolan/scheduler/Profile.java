@@ -18,6 +18,7 @@ import dev.portolan.scheduler.filter.QuotaFilter;
 import dev.portolan.scheduler.filter.ReadinessFilter;
 import dev.portolan.scheduler.filter.StorageClassFilter;
 import dev.portolan.scheduler.filter.TaintFilter;
+import dev.portolan.scheduler.filter.VolumeAffinityFilter;
 import dev.portolan.scheduler.filter.WorkloadAffinityFilter;
 import dev.portolan.scheduler.filter.WorkloadAntiAffinityFilter;
 import dev.portolan.scheduler.score.ClientLatency;
@@ -54,7 +55,7 @@ public record Profile(
         }
     }
 
-    /** The built-in parts. Cheap filters come first, the count of what fits comes last. */
+    /** The built-in parts. Cheap filters come first. */
     public static Profile standard() {
         return new Profile(
                 List.of(
@@ -70,7 +71,8 @@ public record Profile(
                         new PluginFilter(),
                         new PendingFilter(),
                         new QuotaFilter(),
-                        new CapacityFilter()),
+                        new CapacityFilter(),
+                        new VolumeAffinityFilter()),
                 List.of(
                         new FreeCapacity(),
                         new ClientLatency(),

@@ -13,6 +13,7 @@ import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.policy.ResourceSelector;
 import dev.portolan.model.policy.ScoreWeights;
 import dev.portolan.model.policy.Toleration;
+import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.policy.WorkloadAffinity;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
@@ -146,7 +147,8 @@ final class Users {
                         WorkloadAffinity.NONE,
                         WorkloadAffinity.NONE,
                         List.of(),
-                        Occasions.ALL);
+                        Occasions.ALL,
+                        VolumeAffinity.Required);
         ObjectNode root = Json.mapper().createObjectNode();
         root.put("apiVersion", "portolan.dev/v1alpha1").put("kind", PlacementPolicy.KIND);
         root.set("spec", Json.tree(spec));

@@ -118,13 +118,16 @@ final class Commits {
                         + ", which has priority "
                         + other.priority().value();
         ResourceKey key = placement.key();
+        boolean hasPersistentData =
+                workloads.known(key).filter(Workload::hasPersistentData).isPresent();
         return workloads
                 .template(key)
                 .flatMap(template ->
                         mirror.get(key)
                                 .map(stored -> {
                                     PlacementWriter.Written next =
-                                            PlacementWriter.giveWay(stored, left, reason, now);
+                                            PlacementWriter.giveWay(
+                                                    stored, left, hasPersistentData, reason, now);
                                     underWay.put(next.placement());
                                     return new Effect.Commit(
                                             commit(

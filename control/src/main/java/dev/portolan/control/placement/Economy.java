@@ -57,7 +57,8 @@ final class Economy {
                                 List.of(),
                                 shares(status.nominated()),
                                 status.preempted(),
-                                List.of())));
+                                List.of(),
+                                shares(status.retainedVolumes()))));
     }
 
     Workload inBrief(Workload workload) {

@@ -71,6 +71,7 @@ final class PlacementWriter {
                 && next.clusters().equals(now.clusters())
                 && next.dependencies().equals(now.dependencies())
                 && nominated.equals(current.status().nominated())
+                && retainedVolumes(current, plan).equals(current.status().retainedVolumes())
                 && plan.unplaced() == current.status().unplaced()
                 && (plan.unplaced() == 0 || isSameReason(plan, current));
     }
@@ -111,6 +112,7 @@ final class PlacementWriter {
         status.putPOJO("verdicts", next.status().verdicts());
         status.putPOJO("refusals", next.status().refusals());
         status.putPOJO("history", next.status().history());
+        setRetainedVolumes(status, next.status().retainedVolumes());
         if (opinions.isEmpty()) {
             status.remove("opinions");
         } else {
@@ -132,7 +134,11 @@ final class PlacementWriter {
 
     /** The object of a placement that has given replicas up, which it lacks from now on. */
     static Written giveWay(
-            StoredObject stored, List<ClusterReplicas> left, String reason, Instant now) {
+            StoredObject stored,
+            List<ClusterReplicas> left,
+            boolean hasPersistentData,
+            String reason,
+            Instant now) {
         Placement before = Placement.read(stored.content());
         int lost = replicas(before.spec().clusters()) - replicas(left);
         List<Placement.Decision> history = history(before.status(), left, reason, now);
@@ -143,6 +149,9 @@ final class PlacementWriter {
                             ObjectNode status = root.withObject("/status");
                             status.put("unplaced", before.status().unplaced() + lost);
                             status.put("preempted", before.status().preempted() + lost);
+                            if (hasPersistentData) {
+                                setRetainedVolumes(status, before.volumesRetainedAfter(left));
+                            }
                             status.put("reason", reason);
                             status.set("history", Json.array(history));
                             status.set(
@@ -212,7 +221,22 @@ final class PlacementWriter {
                 stays ? before.history() : history(before, plan.clusters(), plan.reason(), now),
                 nominated,
                 Math.min(before.preempted(), plan.unplaced()),
-                opinions);
+                opinions,
+                placed.map(current -> retainedVolumes(current, plan)).orElse(List.of()));
+    }
+
+    private static List<ClusterReplicas> retainedVolumes(Placement current, Plan plan) {
+        return plan.policy().pinsToVolumes(plan.workload())
+                ? current.volumesRetainedAfter(plan.clusters())
+                : List.of();
+    }
+
+    private static void setRetainedVolumes(ObjectNode status, List<ClusterReplicas> retained) {
+        if (retained.isEmpty()) {
+            status.remove("retainedVolumes");
+        } else {
+            status.set("retainedVolumes", Json.array(retained));
+        }
     }
 
     private static Condition scheduled(Plan plan, Instant now) {

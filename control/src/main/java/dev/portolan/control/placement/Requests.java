@@ -6,7 +6,9 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.ReplicaRule;
+import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.Workload;
 
 import java.util.List;
@@ -22,16 +24,21 @@ record Requests(Mirror mirror, QuotaUse quotas, Opinions opinions) {
     PlacementRequest of(
             Workload workload, PlacementPolicy policy, Map<ClusterName, ResourceVector> yielded) {
         VolumePlaces volumes = mirror.volumes();
+        Optional<Placement> current = mirror.placement(Placement.key(workload.ref()));
         return new PlacementRequest(
                 workload,
                 effective(policy, workload, volumes),
-                mirror.placement(Placement.key(workload.ref())),
-                volumes.of(workload.ref(), this::isReady),
+                current,
+                volumes.of(workload.ref(), preferred -> isReady(preferred) && !hasVolumes(current)),
                 quotas.limitsFor(workload),
                 policy.spec().plugins().isEmpty()
                         ? List.of()
                         : opinions.of(Placement.key(workload.ref())),
                 yielded);
+    }
+
+    private static boolean hasVolumes(Optional<Placement> current) {
+        return current.filter(placement -> !placement.replicasWithVolumes().isEmpty()).isPresent();
     }
 
     private boolean isReady(ClusterName name) {
@@ -46,16 +53,25 @@ record Requests(Mirror mirror, QuotaUse quotas, Opinions opinions) {
         if (workload.request().pods() == 0) {
             return with(policy, ReplicaRule.DUPLICATE);
         }
-        return volumes.protecting(workload.ref()).isPresent()
-                ? with(
-                        policy,
-                        new ReplicaRule(
-                                ReplicaRule.Mode.Divide,
-                                ReplicaRule.Division.Pack,
-                                List.of(),
-                                0,
-                                1))
-                : policy;
+        return volumes.protecting(workload.ref())
+                .map(application -> forProtected(policy, application))
+                .orElse(policy);
+    }
+
+    /**
+     * Pins the workload to its volumes until an agent confirms a primary, which it then follows.
+     */
+    private static PlacementPolicy forProtected(
+            PlacementPolicy policy, ProtectedApplication application) {
+        var oneCluster =
+                new ReplicaRule(
+                        ReplicaRule.Mode.Divide, ReplicaRule.Division.Pack, List.of(), 0, 1);
+        VolumeAffinity affinity =
+                application.status().primary().isPresent()
+                        ? VolumeAffinity.None
+                        : VolumeAffinity.Required;
+        return new PlacementPolicy(
+                policy.namespace(), policy.name(), policy.spec().with(oneCluster, affinity));
     }
 
     private static PlacementPolicy with(PlacementPolicy policy, ReplicaRule rule) {

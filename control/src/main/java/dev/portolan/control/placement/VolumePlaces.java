@@ -29,8 +29,9 @@ record VolumePlaces(Collection<ProtectedApplication> applications, Function<Stri
     }
 
     /**
-     * The copies, the primary first. Before there is any, a preferred member that is {@code usable}
-     * counts as the primary: that is where protection will begin.
+     * Returns the copies, the primary first; none without a primary. Before there is any, a
+     * preferred member that is {@code usable} counts as the primary: that is where protection will
+     * begin.
      */
     List<VolumePlace> of(WorkloadRef ref, Predicate<ClusterName> usable) {
         Optional<ProtectedApplication> found = protecting(ref);
@@ -44,9 +45,11 @@ record VolumePlaces(Collection<ProtectedApplication> applications, Function<Stri
                 status.primary().isEmpty() && status.replicas().isEmpty()
                         ? application.spec().preferredMember().filter(usable)
                         : status.primary();
+        if (primary.isEmpty()) {
+            return List.of();
+        }
         List<VolumePlace> places = new ArrayList<>();
-        primary.ifPresent(cluster ->
-                places.add(new VolumePlace(cluster, true, Optional.of(Duration.ZERO), true, aim)));
+        places.add(new VolumePlace(primary.get(), true, Optional.of(Duration.ZERO), true, aim));
         for (ProtectedApplication.Replica replica : status.replicas()) {
             if (!primary.equals(Optional.of(replica.member()))) {
                 places.add(

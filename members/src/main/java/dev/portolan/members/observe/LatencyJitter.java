@@ -32,7 +32,8 @@ public final class LatencyJitter {
                 .toList();
     }
 
-    private static boolean isJitter(double stored, double now) {
+    /** Returns true if two medians, in milliseconds, differ only by jitter. */
+public static boolean isJitter(double stored, double now) {
         double moved = Math.abs(stored - now);
         return moved < JITTER_MILLIS || moved < JITTER_SHARE * stored;
     }

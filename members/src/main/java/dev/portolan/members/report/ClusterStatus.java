@@ -2,10 +2,8 @@ package dev.portolan.members.report;
 
 import dev.portolan.members.agent.AgentReport;
 import dev.portolan.members.observe.Inventory;
-import dev.portolan.members.observe.LatencyJitter;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -42,7 +40,7 @@ final class ClusterStatus {
                         now));
         set(conditions, health.agent().condition(now));
         serving.condition(member, health).ifPresent(condition -> set(conditions, condition));
-        MemberCluster.Status after = status(member.status(), conditions, view);
+        MemberCluster.Status after = status(member.status(), conditions, view, now);
         return after.equals(member.status())
                 ? Optional.empty()
                 : Optional.of(stored.edit(root -> root.set("status", Json.tree(after))));
@@ -58,7 +56,7 @@ final class ClusterStatus {
     }
 
     private static MemberCluster.Status status(
-            MemberCluster.Status before, List<Condition> conditions, MemberView view) {
+            MemberCluster.Status before, List<Condition> conditions, MemberView view, Instant now) {
         Optional<Inventory> inventory = view.inventory();
         return new MemberCluster.Status(
                 conditions,
@@ -74,8 +72,6 @@ final class ClusterStatus {
                         : view.health().agent().heartbeat().or(before::heartbeat),
                 unreachable(before, view));
     }
-
-
 
     /** The last report of a stopped agent must not keep traffic from a peer for ever. */
     private static List<ClusterName> unreachable(MemberCluster.Status before, MemberView view) {

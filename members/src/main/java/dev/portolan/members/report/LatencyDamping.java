@@ -1,5 +1,6 @@
 package dev.portolan.members.report;
 
+import dev.portolan.members.observe.LatencyJitter;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.LatencySample.Rise;
@@ -20,10 +21,7 @@ import java.util.Optional;
 final class LatencyDamping {
     static final Duration HOLD = Duration.ofSeconds(30);
 
-    /** A median that moves by less than this share of itself is jitter. */
-    private static final double JITTER_SHARE = 0.10;
-
-    private static final double JITTER_MILLIS = 0.5;
+    
 
     private LatencyDamping() {}
 
@@ -43,7 +41,7 @@ final class LatencyDamping {
 
     private static LatencySample next(LatencySample stored, LatencySample measured, Instant now) {
         LatencySample current =
-                isJitter(stored.p50Millis(), measured.p50Millis()) ? stored : measured;
+                LatencyJitter.isJitter(stored.p50Millis(), measured.p50Millis()) ? stored : measured;
         double median = current.p50Millis();
         Rise before = stored.rise().orElseGet(() -> new Rise(stored.p50Millis(), median, now));
         double lowest = Math.min(before.lowestMillis(), median);
@@ -51,12 +49,9 @@ final class LatencyDamping {
                 now.isBefore(before.since().plus(HOLD))
                         ? new Rise(before.fromMillis(), lowest, before.since())
                         : new Rise(lowest, median, now);
-        boolean elevated = median > rise.fromMillis() && !isJitter(rise.fromMillis(), median);
+        boolean elevated = median > rise.fromMillis() && !LatencyJitter.isJitter(rise.fromMillis(), median);
         return current.withRise(elevated ? Optional.of(rise) : Optional.empty());
     }
 
-    private static boolean isJitter(double storedMillis, double measuredMillis) {
-        double moved = Math.abs(storedMillis - measuredMillis);
-        return moved < JITTER_MILLIS || moved < JITTER_SHARE * storedMillis;
-    }
+
 }

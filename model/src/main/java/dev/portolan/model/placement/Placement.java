@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A decision in force and what has become of it ({@code portolan.dev/v1alpha1 Placement}); written
@@ -103,6 +104,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
      * @param preempted how many of the unplaced replicas have given way to others: unlike the rest
      *     of them they do not run on where they were
      * @param opinions of plug-ins, as they were when it was decided
+     * @param retainedVolumes for each cluster that holds the volumes of more replicas than it is
+     *     assigned now, the number of replicas with volumes
      */
     public record Status(
             List<Condition> conditions,
@@ -114,7 +117,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             List<Decision> history,
             List<ClusterReplicas> nominated,
             int preempted,
-            List<PluginOpinion> opinions) {
+            List<PluginOpinion> opinions,
+            List<ClusterReplicas> retainedVolumes) {
         public static final Status EMPTY =
                 new Status(List.of(), 0, "", List.of(), Map.of(), List.of(), List.of());
         public static final int HISTORY = 10;
@@ -131,6 +135,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             history = Json.listOrEmpty(history);
             nominated = Json.listOrEmpty(nominated);
             opinions = Json.listOrEmpty(opinions);
+            retainedVolumes = Json.listOrEmpty(retainedVolumes);
         }
 
         /** Where nobody gives way to anybody and no plug-in was asked. */
@@ -152,6 +157,7 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                     history,
                     List.of(),
                     0,
+                    List.of(),
                     List.of());
         }
 
@@ -167,7 +173,8 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                     history,
                     nominated,
                     preempted,
-                    opinions);
+                    opinions,
+                    retainedVolumes);
         }
     }
 
@@ -259,6 +266,30 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
 
     public static ResourceKey key(WorkloadRef ref) {
         return new ResourceKey(ResourceType.PLACEMENTS, ref.namespace(), ref.placementName());
+    }
+
+    /**
+     * Returns how many replicas have volumes in each cluster, if the workload has persistent data.
+     * An assigned replica counts even if it was never seen running: a member may start it and be
+     * cut off before it reports.
+     */
+    public Map<ClusterName, Integer> replicasWithVolumes() {
+        Map<ClusterName, Integer> replicas = new TreeMap<>();
+        Stream.concat(spec.clusters().stream(), status.retainedVolumes().stream())
+                .filter(share -> share.replicas() > 0)
+                .forEach(share -> replicas.merge(share.cluster(), share.replicas(), Math::max));
+        return replicas;
+    }
+
+    /** Returns {@link Status#retainedVolumes} for a decision that assigns these shares. */
+    public List<ClusterReplicas> volumesRetainedAfter(List<ClusterReplicas> shares) {
+        Map<ClusterName, Integer> retained = replicasWithVolumes();
+        shares.forEach(share ->
+                retained.computeIfPresent(
+                        share.cluster(), (_, count) -> count > share.replicas() ? count : null));
+        return retained.entrySet().stream()
+                .map(entry -> new ClusterReplicas(entry.getKey(), entry.getValue()))
+                .toList();
     }
 
     public ResourceKey key() {

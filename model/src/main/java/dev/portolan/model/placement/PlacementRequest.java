@@ -53,4 +53,16 @@ public record PlacementRequest(
             List<VolumePlace> volumes) {
         this(workload, policy, current, volumes, List.of());
     }
+
+    /**
+     * Returns how many replicas are pinned to each cluster by their volumes. The map is empty if
+     * the workload may move freely, or follows the primary of its protected volumes.
+     */
+    public Map<ClusterName, Integer> pinnedByVolumes() {
+        return current.isPresent()
+                        && policy.pinsToVolumes(workload)
+                        && volumes.stream().noneMatch(VolumePlace::primary)
+                ? current.get().replicasWithVolumes()
+                : Map.of();
+    }
 }

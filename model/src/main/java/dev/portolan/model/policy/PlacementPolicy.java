@@ -5,6 +5,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.workload.Workload;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -31,6 +32,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
      *     them as well, they are not placed beside a workload of this policy
      * @param plugins programs that are asked first
      * @param decideAgain when what is placed is looked at again
+     * @param volumeAffinity whether replicas may start away from their persistent volumes
      */
     public record Spec(
             List<ResourceSelector> resourceSelectors,
@@ -45,7 +47,8 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             WorkloadAffinity workloadAffinity,
             WorkloadAffinity workloadAntiAffinity,
             List<PluginRule> plugins,
-            Occasions decideAgain) {
+            Occasions decideAgain,
+            VolumeAffinity volumeAffinity) {
         /**
          * How long replicas stay on a cluster that does not answer, where a policy says nothing.
          */
@@ -69,6 +72,7 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                     workloadAntiAffinity == null ? WorkloadAffinity.NONE : workloadAntiAffinity;
             plugins = Json.listOrEmpty(plugins);
             decideAgain = decideAgain == null ? Occasions.ALL : decideAgain;
+            volumeAffinity = volumeAffinity == null ? VolumeAffinity.Required : volumeAffinity;
             if (!spread.isEmpty() && (replicas.minClusters() > 0 || replicas.maxClusters() > 0)) {
                 throw new IllegalArgumentException(
                         "spread takes the place of replicas.minClusters and maxClusters: write them"
@@ -78,6 +82,11 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
 
         /** The same policy with another rule for replicas, and no other for how they spread. */
         public Spec with(ReplicaRule rule) {
+            return with(rule, volumeAffinity);
+        }
+
+        /** Returns the policy as {@link #with(ReplicaRule)} does, with another volume affinity. */
+        public Spec with(ReplicaRule rule, VolumeAffinity affinity) {
             return new Spec(
                     resourceSelectors,
                     priority,
@@ -91,7 +100,8 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
                     workloadAffinity,
                     workloadAntiAffinity,
                     plugins,
-                    decideAgain);
+                    decideAgain,
+                    affinity);
         }
 
         /**
@@ -149,5 +159,12 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
     /** {@code PlacementPolicy boutique/web}. */
     public String display() {
         return namespace.isNone() ? CLUSTER_KIND + " " + name : KIND + " " + namespace + "/" + name;
+    }
+
+    /**
+     * Returns true if the workload's replicas must stay in the clusters that hold their volumes.
+     */
+    public boolean pinsToVolumes(Workload workload) {
+        return spec.volumeAffinity() == VolumeAffinity.Required && workload.hasPersistentData();
     }
 }

@@ -21,6 +21,9 @@ import java.util.Optional;
 public record VolumeGroup(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "VolumeGroup";
 
+    /** The kind as {@code MemberCluster.status.apis} lists it. */
+    public static final String API = ResourceType.PORTOLAN_GROUP + "/v1alpha1/" + KIND;
+
     public enum Role {
         /** May write under the epoch, and cuts and sends generations. */
         Primary,

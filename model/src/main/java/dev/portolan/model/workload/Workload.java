@@ -2,6 +2,7 @@ package dev.portolan.model.workload;
 
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 import java.util.Map;
@@ -56,5 +57,17 @@ public record Workload(
         calls = List.copyOf(calls);
         serves = List.copyOf(serves);
         dependencies = List.copyOf(dependencies);
+    }
+
+    /** Returns true if the pods mount a PersistentVolumeClaim, by name or from a claim template. */
+    public boolean hasPersistentData() {
+        return !volumes.isEmpty() || sharesClaim();
+    }
+
+    /** Returns true if all replicas mount one claim by name, which may exist only in a member. */
+    public boolean sharesClaim() {
+        return request.pods() > 0
+                && dependencies.stream()
+                        .anyMatch(key -> key.type().equals(ResourceType.VOLUME_CLAIMS));
     }
 }

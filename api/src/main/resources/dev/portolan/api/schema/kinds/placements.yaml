@@ -133,6 +133,10 @@ spec:
                         description: Where to.
                         items: {$ref: dev.portolan.ClusterReplicas}
                       reason: {type: string, description: Why.}
+                retainedVolumes:
+                  type: array
+                  description: The number of replicas with volumes, for each cluster that is assigned fewer now. Replicas resume there.
+                  items: {$ref: dev.portolan.ClusterReplicas}
                 nominated:
                   type: array
                   description: Room that others make for replicas without a place.

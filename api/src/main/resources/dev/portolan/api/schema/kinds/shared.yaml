@@ -239,6 +239,10 @@ dev.portolan.PlacementPolicySpec:
     workloadAntiAffinity:
       description: Other workloads to be away from. What is required holds both ways; the others do not come near either.
       $ref: dev.portolan.WorkloadAffinity
+    volumeAffinity:
+      type: string
+      enum: [Required, None]
+      description: "Required, the default, keeps replicas in the cluster that holds their persistent volumes, even if it is lost or drained. None lets them start elsewhere without their data."
     decideAgain:
       type: object
       description: "When workloads that have all their replicas are looked at again, though nobody has changed them."

@@ -1,0 +1,69 @@
+package dev.portolan.scheduler.filter;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.workload.Workload;
+import dev.portolan.scheduler.fleet.Scene;
+
+import java.util.Map;
+
+/**
+ * Keeps a workload with persistent data out of clusters where it would start without that data.
+ * Another cluster is admitted only for additional replicas, never as a replacement. This filter
+ * reads the rulings of the others, so it runs last.
+ */
+public final class VolumeAffinityFilter implements Filter {
+    @Override
+    public String name() {
+        return "volume-affinity";
+    }
+
+    @Override
+    public void rule(Scene scene, Rulings rulings) {
+        Map<ClusterName, Integer> pinned = scene.request().pinnedByVolumes();
+        if (pinned.isEmpty() || mayExpand(scene, rulings, pinned)) {
+            return;
+        }
+        for (int c = 0; c < scene.size(); c++) {
+            if (!pinned.containsKey(scene.member(c).name())) {
+                rulings.rule(c, Ruling.BARRED);
+            }
+        }
+    }
+
+    private static boolean mayExpand(
+            Scene scene, Rulings rulings, Map<ClusterName, Integer> pinned) {
+        PlacementPolicy.Spec policy = scene.request().policy().spec();
+        Workload workload = scene.request().workload();
+        long usable =
+                pinned.keySet().stream()
+                        .mapToInt(scene.fleet()::position)
+                        .filter(c -> c >= 0 && rulings.of(c).keeps())
+                        .count();
+        if (policy.spread().stream().anyMatch(level -> level.maxGroups() > 0)) {
+            return false;
+        }
+        int maxClusters = policy.replicas().maxClusters();
+        return switch (policy.replicas().mode()) {
+            // If the policy chooses among clusters, a new copy could displace one that has data.
+            case Duplicate -> usable > 0 && maxClusters == 0 && policy.clusterGroups().isEmpty();
+            case Divide ->
+                    usable == pinned.size()
+                            && (maxClusters == 0 || pinned.size() < maxClusters)
+                            && !workload.sharesClaim()
+                            && workload.replicas()
+                                    > pinned.values().stream().mapToInt(Integer::intValue).sum();
+        };
+    }
+
+    @Override
+    public String refusal(Scene scene, int cluster) {
+        return "%s, and it would start without them on %s (volumeAffinity: None in the policy allows that for unprotected volumes)"
+                .formatted(awaits(scene), scene.member(cluster).name());
+    }
+
+    @Override
+    public String awaits(Scene scene) {
+        return "its volumes are on " + scene.request().pinnedByVolumes().keySet();
+    }
+}

@@ -1,0 +1,108 @@
+package dev.portolan.scheduler;
+
+import static dev.portolan.model.fixture.ClusterFixture.aCluster;
+import static dev.portolan.model.fixture.FleetFixture.aFleet;
+import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
+import static dev.portolan.model.fixture.WorkloadFixture.aDeployment;
+import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.fixture.ClusterFixture;
+import dev.portolan.model.fixture.FleetFixture;
+import dev.portolan.model.fixture.PolicyFixture;
+import dev.portolan.model.fixture.WorkloadFixture;
+import dev.portolan.model.placement.Plan;
+import dev.portolan.model.policy.ReplicaRule;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+import java.util.stream.Stream;
+
+class VolumeAffinityTest {
+    private final FleetFixture fleet =
+            aFleet(
+                    Stream.of("ams", "fra", "lon")
+                            .map(name -> aCluster(name).withStorageClass("fast", "ssd"))
+                            .toList());
+    private final PolicyFixture even = aPolicy("all").dividing(ReplicaRule.Division.Even);
+    private final WorkloadFixture db = aStatefulSet("db").mounting("data", "fast", "1Gi");
+
+    @Test
+    void staysOnALostClusterAndSaysWhy() {
+        fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
+        Plan plan = Decisions.decide(fleet, db.placedOn("fra", 1).under(even));
+        assertThat(Decisions.shares(plan)).isEqualTo(Map.of("fra", 1));
+        assertThat(plan.unplaced()).isOne();
+        assertThat(Decisions.verdict(plan, "lon").toString()).contains("its volumes are on [fra]");
+    }
+
+    @Test
+    void movesIfThePolicyAllowsIt() {
+        fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
+        assertThat(shares(db.placedOn("fra", 1), even.withoutVolumeAffinity()))
+                .isEqualTo(Map.of("ams", 1));
+    }
+
+    @Test
+    void aLostReplicaDoesNotRestartBesideASurvivor() {
+        fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
+        assertThat(shares(db.withReplicas(2).placedOn("fra", 1).placedOn("lon", 1), even))
+                .isEqualTo(Map.of("fra", 1, "lon", 1));
+    }
+
+    @Test
+    void waitsForAClusterThatLeftTheFederation() {
+        assertThat(shares(db.placedOn("gone", 1), even)).isEqualTo(Map.of());
+    }
+
+    @Test
+    void aPendingReplicaStays() {
+        assertThat(shares(db.placedOn("fra", 1).pending("fra", 1, ClusterFixture.SINCE), even))
+                .isEqualTo(Map.of("fra", 1));
+    }
+
+    @Test
+    void onlyNewReplicasFollowTheDivision() {
+        assertThat(shares(db.withReplicas(4).placedOn("lon", 3), even))
+                .isEqualTo(Map.of("ams", 1, "lon", 3));
+    }
+
+    @Test
+    void replicasThatShareAClaimGrowInPlace() {
+        assertThat(
+                        shares(
+                                aDeployment("wiki")
+                                        .sharingClaim("pages")
+                                        .withReplicas(3)
+                                        .placedOn("lon", 1),
+                                even))
+                .isEqualTo(Map.of("lon", 3));
+    }
+
+    @Test
+    void scalingDownStartsNoReplica() {
+        assertThat(shares(db.withReplicas(4).placedOn("fra", 1).placedOn("lon", 5), even))
+                .isEqualTo(Map.of("fra", 1, "lon", 3));
+    }
+
+    @Test
+    void stoppedReplicasResumeAtTheirVolumes() {
+        assertThat(shares(db.withReplicas(2).retainingVolumes("lon", 2), even))
+                .isEqualTo(Map.of("lon", 2));
+    }
+
+    @Test
+    void aDuplicateIsAddedButNeverReplaced() {
+        assertThat(shares(db.placedOn("fra", 1), aPolicy("all")))
+                .isEqualTo(Map.of("ams", 1, "fra", 1, "lon", 1));
+        fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
+        assertThat(shares(db, aPolicy("all").atMost(1))).isEqualTo(Map.of("fra", 1));
+        assertThat(shares(db, aPolicy("all").onClusters("lon"))).isEqualTo(Map.of("fra", 1));
+    }
+
+    private Map<String, Integer> shares(WorkloadFixture workload, PolicyFixture policy) {
+        return Decisions.shares(Decisions.decide(fleet, workload.under(policy)));
+    }
+}
