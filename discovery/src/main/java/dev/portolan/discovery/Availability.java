@@ -39,6 +39,9 @@ public record Availability(boolean ready, boolean drained, int load, Optional<In
         double memory = 0;
         double freeMemory = 0;
         for (NodeShape shape : member.status().nodeShapes()) {
+            if (!member.status().poolOf(shape).taints().isEmpty()) {
+                continue; // An idle dedicated node does not relieve the others.
+            }
             cpu += (double) shape.count() * shape.allocatable().cpu().value();
             freeCpu += (double) shape.count() * shape.free().cpu().value();
             memory += (double) shape.count() * shape.allocatable().memory().value();

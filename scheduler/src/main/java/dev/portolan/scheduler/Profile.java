@@ -11,6 +11,7 @@ import dev.portolan.scheduler.filter.ApiFilter;
 import dev.portolan.scheduler.filter.CapacityFilter;
 import dev.portolan.scheduler.filter.Filter;
 import dev.portolan.scheduler.filter.LatencyFilter;
+import dev.portolan.scheduler.filter.NodeFilter;
 import dev.portolan.scheduler.filter.PendingFilter;
 import dev.portolan.scheduler.filter.PluginFilter;
 import dev.portolan.scheduler.filter.PrimaryFilter;
@@ -66,6 +67,7 @@ public record Profile(
                         new WorkloadAntiAffinityFilter(),
                         new PrimaryFilter(),
                         new ApiFilter(),
+                        new NodeFilter(),
                         new StorageClassFilter(),
                         new LatencyFilter(),
                         new PluginFilter(),

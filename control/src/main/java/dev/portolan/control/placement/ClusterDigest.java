@@ -3,6 +3,7 @@ package dev.portolan.control.placement;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.StorageOffer;
 import dev.portolan.model.cluster.Taint;
@@ -30,6 +31,7 @@ record ClusterDigest(
         Map<String, String> storageClasses,
         Set<String> apis,
         List<String> storage,
+        List<NodePool> nodePools,
         Map<String, Long> freeTenths,
         Map<ClusterName, Double> latency) {
     private static final double LATENCY_FACTOR = 0.2;
@@ -60,6 +62,7 @@ record ClusterDigest(
                 member.spec().storageClasses(),
                 member.status().apis(),
                 member.status().storage().stream().map(StorageOffer::name).sorted().toList(),
+                member.status().nodePools(),
                 freeTenths(member),
                 latency);
     }

@@ -74,7 +74,7 @@ final class Economy {
                                                 label -> one(label.getValue())))),
                 workload.replicas(),
                 one(workload.request()),
-                one(workload.nodeSelector()),
+                one(workload.nodeConstraints()),
                 one(workload.apis()),
                 one(workload.volumes()),
                 one(workload.calls()),

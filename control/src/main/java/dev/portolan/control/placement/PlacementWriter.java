@@ -226,7 +226,7 @@ final class PlacementWriter {
     }
 
     private static List<ClusterReplicas> retainedVolumes(Placement current, Plan plan) {
-        return plan.policy().pinsToVolumes(plan.workload())
+        return plan.workload().isPinnedToVolumes(plan.policy())
                 ? current.volumesRetainedAfter(plan.clusters())
                 : List.of();
     }

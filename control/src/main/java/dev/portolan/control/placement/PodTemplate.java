@@ -58,10 +58,6 @@ record PodTemplate(JsonNode metadata, JsonNode spec) {
         return spec.path("priorityClassName").asText();
     }
 
-    Map<String, String> nodeSelector() {
-        return texts(spec.path("nodeSelector"));
-    }
-
     /**
      * What one pod requests.
      *

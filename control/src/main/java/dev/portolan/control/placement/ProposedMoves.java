@@ -69,7 +69,7 @@ public final class ProposedMoves implements RebalanceAdvice {
 
     private static boolean isFree(Mirror mirror, Workload workload, PlacementPolicy policy) {
         return workload.set().isEmpty()
-                && !policy.pinsToVolumes(workload)
+                && !workload.isPinnedToVolumes(policy)
                 && !policy.spec().replicas().avoidDisruption()
                 && mirror.placement(Placement.key(workload.ref()))
                         .filter(placement -> placement.status().nominated().isEmpty())

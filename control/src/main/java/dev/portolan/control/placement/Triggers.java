@@ -65,9 +65,13 @@ final class Triggers {
             return differs(event, "spec") ? Reach.UNPLACED : Reach.NOTHING;
         }
         if (type.equals(ResourceType.PLACEMENTS)) {
+            // A reservation counts against every node pool until its pods are seen running.
             return (differs(event, "spec") || refusalsDiffer(event))
                     ? Reach.PLACEMENT
-                    : differs(event, "status", "nominated") ? Reach.UNPLACED : Reach.NOTHING;
+                    : (differs(event, "status", "nominated")
+                                    || differs(event, "status", "clusters"))
+                            ? Reach.UNPLACED
+                            : Reach.NOTHING;
         }
         if (type.equals(ResourceType.PRIORITY_CLASSES) && differs(event, "value")) {
             return Reach.EVERYTHING;

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.NodeConstraints;
 import dev.portolan.model.workload.Priority;
 import dev.portolan.model.workload.ServiceRef;
 import dev.portolan.model.workload.VolumeNeed;
@@ -60,7 +61,7 @@ record WorkloadReader(
                 object.labels(),
                 hasPods ? replicas(object) : 0,
                 hasPods ? pods.request() : ResourceVector.ZERO,
-                pods.nodeSelector(),
+                NodeConstraints.of(pods.spec()),
                 Set.of(object.apiVersion() + "/" + object.kind()),
                 hasPods ? volumes(object, pods) : List.of(),
                 calls(object),

@@ -1,5 +1,6 @@
 package dev.portolan.members.observe;
 
+import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.cluster.StorageOffer;
 import dev.portolan.model.quantity.ResourceVector;
@@ -12,12 +13,14 @@ public record Inventory(
         String kubernetesVersion,
         Set<String> apis,
         List<NodeShape> nodeShapes,
+        List<NodePool> nodePools,
         ResourceVector allocatable,
         ResourceVector foreign,
         List<StorageOffer> storage) {
     public Inventory {
         apis = Set.copyOf(apis);
         nodeShapes = List.copyOf(nodeShapes);
+        nodePools = List.copyOf(nodePools);
         storage = List.copyOf(storage);
     }
 

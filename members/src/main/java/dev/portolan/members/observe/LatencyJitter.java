@@ -33,7 +33,7 @@ public final class LatencyJitter {
     }
 
     /** Returns true if two medians, in milliseconds, differ only by jitter. */
-public static boolean isJitter(double stored, double now) {
+    public static boolean isJitter(double stored, double now) {
         double moved = Math.abs(stored - now);
         return moved < JITTER_MILLIS || moved < JITTER_SHARE * stored;
     }

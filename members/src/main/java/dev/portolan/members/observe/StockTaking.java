@@ -49,22 +49,18 @@ final class StockTaking {
                 used.merge(pod.node(), pod.requests(), ResourceVector::plus);
                 foreign = placed.test(pod.root()) ? foreign : foreign.plus(pod.requests());
             }
-            Map<Shape, Integer> shapes = new HashMap<>();
-            ResourceVector allocatable = ResourceVector.ZERO;
-            for (Document node : snapshot.all(ResourceType.NODES)) {
-                if (takesPods(node)) {
-                    ResourceVector offer = offer(node);
-                    ResourceVector free =
-                            offer.minus(used.getOrDefault(node.name(), ResourceVector.ZERO));
-                    shapes.merge(new Shape(offer, free.max(ResourceVector.ZERO)), 1, Integer::sum);
-                    allocatable = allocatable.plus(offer);
-                }
-            }
+            List<NodePools.Group> pools = NodePools.of(snapshot.all(ResourceType.NODES));
+            List<NodeShape> nodes = schedulable(pools, used);
+            ResourceVector allocatable =
+                    nodes.stream()
+                            .map(NodeShape::allocatable)
+                            .reduce(ResourceVector.ZERO, ResourceVector::plus);
             return new Inventory.Trusted(
                     new Inventory(
                             version,
                             apis,
-                            histogram(shapes),
+                            CapacityHistogram.of(nodes),
+                            pools.stream().map(NodePools.Group::pool).toList(),
                             allocatable,
                             foreign,
                             storage(snapshot)));
@@ -81,23 +77,21 @@ final class StockTaking {
         }
     }
 
-    private record Shape(ResourceVector allocatable, ResourceVector free) {}
-
-    private static List<NodeShape> histogram(Map<Shape, Integer> shapes) {
-        return shapes.entrySet().stream()
-                .map(entry ->
-                        new NodeShape(
-                                entry.getKey().allocatable(),
-                                entry.getKey().free(),
-                                entry.getValue()))
-                .sorted(
-                        Comparator.comparing((NodeShape shape) -> shape.allocatable().cpu())
-                                .thenComparing(shape -> shape.allocatable().memory())
-                                .thenComparing(shape -> shape.free().cpu())
-                                .thenComparing(shape -> shape.free().memory())
-                                .thenComparing(shape -> shape.toString())
-                                .reversed())
-                .toList();
+    /** Returns one shape for each node that takes pods. */
+    private static List<NodeShape> schedulable(
+            List<NodePools.Group> pools, Map<String, ResourceVector> used) {
+        List<NodeShape> nodes = new ArrayList<>();
+        for (int pool = 0; pool < pools.size(); pool++) {
+            for (Document node : pools.get(pool).nodes()) {
+                if (takesPods(node)) {
+                    ResourceVector offer = offer(node);
+                    ResourceVector free =
+                            offer.minus(used.getOrDefault(node.name(), ResourceVector.ZERO));
+                    nodes.add(new NodeShape(offer, free.max(ResourceVector.ZERO), 1, pool));
+                }
+            }
+        }
+        return nodes;
     }
 
     /** Returns true if a node or pod has the condition {@code Ready=True}. */
@@ -109,10 +103,8 @@ final class StockTaking {
     }
 
     private static boolean takesPods(Document node) {
-        boolean tainted =
-                node.items("spec", "taints").stream()
-                        .anyMatch(taint -> taint.path("effect").asText().startsWith("No"));
-        return isReady(node) && !tainted && !node.at("spec", "unschedulable").asBoolean();
+
+        return isReady(node) && !node.at("spec", "unschedulable").asBoolean();
     }
 
     private static List<StorageOffer> storage(MemberSnapshot snapshot) {

@@ -70,7 +70,8 @@ final class ClusterStatus {
                 conditions.equals(before.conditions())
                         ? before.heartbeat()
                         : view.health().agent().heartbeat().or(before::heartbeat),
-                unreachable(before, view));
+                unreachable(before, view),
+                inventory.map(Inventory::nodePools).orElse(before.nodePools()));
     }
 
     /** The last report of a stopped agent must not keep traffic from a peer for ever. */

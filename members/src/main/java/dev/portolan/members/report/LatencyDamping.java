@@ -21,8 +21,6 @@ import java.util.Optional;
 final class LatencyDamping {
     static final Duration HOLD = Duration.ofSeconds(30);
 
-    
-
     private LatencyDamping() {}
 
     /** Returns the samples to store. Without measurements, the stored ones remain. */
@@ -41,7 +39,9 @@ final class LatencyDamping {
 
     private static LatencySample next(LatencySample stored, LatencySample measured, Instant now) {
         LatencySample current =
-                LatencyJitter.isJitter(stored.p50Millis(), measured.p50Millis()) ? stored : measured;
+                LatencyJitter.isJitter(stored.p50Millis(), measured.p50Millis())
+                        ? stored
+                        : measured;
         double median = current.p50Millis();
         Rise before = stored.rise().orElseGet(() -> new Rise(stored.p50Millis(), median, now));
         double lowest = Math.min(before.lowestMillis(), median);
@@ -49,9 +49,8 @@ final class LatencyDamping {
                 now.isBefore(before.since().plus(HOLD))
                         ? new Rise(before.fromMillis(), lowest, before.since())
                         : new Rise(lowest, median, now);
-        boolean elevated = median > rise.fromMillis() && !LatencyJitter.isJitter(rise.fromMillis(), median);
+        boolean elevated =
+                median > rise.fromMillis() && !LatencyJitter.isJitter(rise.fromMillis(), median);
         return current.withRise(elevated ? Optional.of(rise) : Optional.empty());
     }
-
-
 }

@@ -4,9 +4,14 @@ import static dev.portolan.members.Objects.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.cluster.NodePool;
 import dev.portolan.model.cluster.NodeShape;
+import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -17,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 class StockTakingTest {
     private final Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
@@ -62,7 +68,6 @@ class StockTakingTest {
                     """
                     cordoned  | {'metadata':{'name':'x'},'spec':{'unschedulable':true},'status':{'allocatable':{'cpu':'9'},'conditions':[{'type':'Ready','status':'True'}]}}
                     not ready | {'metadata':{'name':'x'},'status':{'allocatable':{'cpu':'9'},'conditions':[{'type':'Ready','status':'False'}]}}
-                    tainted   | {'metadata':{'name':'x'},'spec':{'taints':[{'key':'control-plane','effect':'NoSchedule'}]},'status':{'allocatable':{'cpu':'9'},'conditions':[{'type':'Ready','status':'True'}]}}
                     """)
     void doesNotCountANodeThatIs(String what, String node) {
         node("n1", "4");
@@ -130,6 +135,67 @@ class StockTakingTest {
         ResourceVector requests = PodRequests.of(json(spec).node());
         assertThat(requests.cpu()).as(what).hasToString(cpu);
         assertThat(requests.pods()).isEqualTo(1);
+    }
+
+    @Test
+    void reportsTheHardTaintsOfANode() {
+        node("n1", "4");
+        edit(
+                "n1",
+                root -> {
+                    var taints = root.withObject("/spec").putArray("taints");
+                    taints.addObject().put("key", "gpu").put("effect", "NoSchedule");
+                    taints.addObject().put("key", "spot").put("effect", "PreferNoSchedule");
+                });
+        node("n2", "8");
+
+        Inventory inventory = trusted();
+        NodeShape tainted = inventory.nodeShapes().getLast();
+        assertThat(tainted.free().cpu().value()).isEqualTo(4000);
+        assertThat(inventory.nodePools().get(tainted.pool()).taints())
+                .extracting(Taint::key)
+                .containsExactly("gpu");
+    }
+
+    @Test
+    void theInventoryOfFiveThousandDifferentNodesStaysSmall() {
+        for (int i = 0; i < 5000; i++) {
+            int number = i;
+            node("n" + i, (1000 + i) + "m");
+            edit(
+                    "n" + i,
+                    root ->
+                            root.withObject("/metadata/labels")
+                                    .put("kubernetes.io/arch", number == 7 ? "arm64" : "amd64")
+                                    .put("worker", "")
+                                    .put("zone", "z" + number % 3)
+                                    .put("rack", "r" + number % 100));
+        }
+
+        Inventory inventory = trusted();
+        assertThat(Json.tree(inventory).toString()).hasSizeLessThan(50_000);
+        assertThat(inventory.nodePools())
+                .allSatisfy(pool ->
+                        assertThat(Json.read(Json.tree(pool), NodePool.class)).isEqualTo(pool));
+        assertThat(inventory.nodeShapes())
+                .filteredOn(shape ->
+                        inventory.nodePools().get(shape.pool()).labels().containsValue("arm64"))
+                .singleElement()
+                .returns(1, NodeShape::count);
+        long total = inventory.allocatable().cpu().value();
+        assertThat(
+                        inventory.nodeShapes().stream()
+                                .mapToLong(shape -> shape.free().cpu().value() * shape.count())
+                                .sum())
+                .isBetween(total - 5000, total);
+    }
+
+    private void edit(String node, Consumer<ObjectNode> change) {
+        put(
+                ResourceType.NODES,
+                objects.get(ResourceType.NODES)
+                        .get(ResourceKey.of(ResourceType.NODES, node))
+                        .edit(change));
     }
 
     private Inventory trusted() {

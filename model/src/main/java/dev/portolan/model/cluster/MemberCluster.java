@@ -133,11 +133,12 @@ public record MemberCluster(
      * @param apis the kinds it serves, each as {@code group/version/Kind} ({@code v1/Kind} for the
      *     core group)
      * @param nodeShapes its capacity histogram; free is without any pod that runs, ours or foreign
-     * @param allocatable the sum over its ready nodes
+     * @param allocatable the sum over its ready nodes, tainted ones included
      * @param foreign what pods use that no placement accounts for
      * @param latency measured from inside this member to the others
      * @param heartbeat the agent's latest heartbeat when {@code AgentReady} was last decided
      * @param unreachable members whose gateways do not answer this one's probes
+     * @param nodePools the labels and taints of its nodes, ready or not
      */
     public record Status(
             List<Condition> conditions,
@@ -149,7 +150,8 @@ public record MemberCluster(
             List<StorageOffer> storage,
             List<LatencySample> latency,
             Optional<Instant> heartbeat,
-            List<ClusterName> unreachable) {
+            List<ClusterName> unreachable,
+            List<NodePool> nodePools) {
         public static final Status UNKNOWN =
                 new Status(
                         List.of(),
@@ -173,6 +175,7 @@ public record MemberCluster(
             latency = Json.listOrEmpty(latency);
             heartbeat = heartbeat == null ? Optional.empty() : heartbeat;
             unreachable = Json.listOrEmpty(unreachable);
+            nodePools = Json.listOrEmpty(nodePools);
         }
 
         /** Of a member that reaches all others. */
@@ -196,7 +199,15 @@ public record MemberCluster(
                     storage,
                     latency,
                     heartbeat,
+                    List.of(),
                     List.of());
+        }
+
+        /** Returns a shape's pool, or {@link NodePool#UNKNOWN} if the status does not list it. */
+        public NodePool poolOf(NodeShape shape) {
+            return shape.pool() >= 0 && shape.pool() < nodePools.size()
+                    ? nodePools.get(shape.pool())
+                    : NodePool.UNKNOWN;
         }
     }
 

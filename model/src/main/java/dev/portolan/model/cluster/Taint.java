@@ -2,6 +2,9 @@ package dev.portolan.model.cluster;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /**
  * A mark on a cluster that keeps work away unless it is tolerated, as Kubernetes has it on nodes.
  */
@@ -28,6 +31,11 @@ public record Taint(String key, String value, Effect effect) {
             throw new IllegalArgumentException(
                     "taint " + key + " needs an effect: NoSchedule or NoExecute");
         }
+    }
+
+    /** Returns the effect of that name; empty for any other, such as {@code PreferNoSchedule}. */
+    public static Optional<Effect> effectNamed(String name) {
+        return Stream.of(Effect.values()).filter(effect -> effect.name().equals(name)).findFirst();
     }
 
     private static String orEmpty(@Nullable String text) {

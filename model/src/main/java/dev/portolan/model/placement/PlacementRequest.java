@@ -60,7 +60,7 @@ public record PlacementRequest(
      */
     public Map<ClusterName, Integer> pinnedByVolumes() {
         return current.isPresent()
-                        && policy.pinsToVolumes(workload)
+                        && workload.isPinnedToVolumes(policy)
                         && volumes.stream().noneMatch(VolumePlace::primary)
                 ? current.get().replicasWithVolumes()
                 : Map.of();

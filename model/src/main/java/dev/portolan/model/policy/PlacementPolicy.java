@@ -5,7 +5,6 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.workload.Workload;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -159,12 +158,5 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
     /** {@code PlacementPolicy boutique/web}. */
     public String display() {
         return namespace.isNone() ? CLUSTER_KIND + " " + name : KIND + " " + namespace + "/" + name;
-    }
-
-    /**
-     * Returns true if the workload's replicas must stay in the clusters that hold their volumes.
-     */
-    public boolean pinsToVolumes(Workload workload) {
-        return spec.volumeAffinity() == VolumeAffinity.Required && workload.hasPersistentData();
     }
 }

@@ -103,6 +103,11 @@ public record ResourceVector(
         return combine(other, Math::min);
     }
 
+    /** Divides each amount, rounding toward zero. */
+    public ResourceVector dividedBy(long divisor) {
+        return combine(ZERO, (amount, _) -> amount / divisor);
+    }
+
     public ResourceVector times(long count) {
         Map<String, Long> scaled = new TreeMap<>();
         extended.forEach((name, amount) -> scaled.put(name, Math.multiplyExact(amount, count)));

@@ -1,5 +1,7 @@
 package dev.portolan.model.workload;
 
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -16,7 +18,7 @@ import java.util.Set;
  * @param labels of the object itself
  * @param replicas how many pods are asked for; 0 for objects that have none
  * @param request what one pod requests, the pod itself counted as {@code pods: 1}
- * @param nodeSelector labels that its nodes must have
+ * @param nodeConstraints the nodes that its pods may run on
  * @param apis the kinds that a member must serve, as {@code apps/v1/Deployment}
  * @param volumes the volumes that it mounts
  * @param calls the services that it calls (annotation {@code portolan.dev/calls})
@@ -31,7 +33,7 @@ public record Workload(
         Map<String, String> labels,
         int replicas,
         ResourceVector request,
-        Map<String, String> nodeSelector,
+        NodeConstraints nodeConstraints,
         Set<String> apis,
         List<VolumeNeed> volumes,
         List<ServiceRef> calls,
@@ -51,7 +53,6 @@ public record Workload(
                     ref + ": replicas must not be negative, but are " + replicas);
         }
         labels = Map.copyOf(labels);
-        nodeSelector = Map.copyOf(nodeSelector);
         apis = Set.copyOf(apis);
         volumes = List.copyOf(volumes);
         calls = List.copyOf(calls);
@@ -69,5 +70,10 @@ public record Workload(
         return request.pods() > 0
                 && dependencies.stream()
                         .anyMatch(key -> key.type().equals(ResourceType.VOLUME_CLAIMS));
+    }
+
+    /** Returns true if the policy keeps the replicas in the clusters that hold their volumes. */
+    public boolean isPinnedToVolumes(PlacementPolicy policy) {
+        return policy.spec().volumeAffinity() == VolumeAffinity.Required && hasPersistentData();
     }
 }

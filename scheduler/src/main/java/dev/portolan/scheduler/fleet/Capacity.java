@@ -3,8 +3,11 @@ package dev.portolan.scheduler.fleet;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.quantity.ResourceVector;
+import dev.portolan.model.workload.NodeConstraints;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -32,11 +35,20 @@ final class Capacity {
     private final double[][] offered;
     private final double[][] allocatable;
 
-    Capacity(List<MemberCluster> members) {
+    private final List<List<NodeShape>> eligible = new ArrayList<>();
+    private final List<Integer> withoutEligibleNodes = new ArrayList<>();
+
+    /** Counts only the nodes that the constraints allow. */
+    Capacity(List<MemberCluster> members, NodeConstraints constraints) {
         TreeSet<String> extended = new TreeSet<>();
         first = new int[members.size() + 1];
         for (int c = 0; c < members.size(); c++) {
-            List<NodeShape> shapes = members.get(c).status().nodeShapes();
+            MemberCluster.Status status = members.get(c).status();
+            List<NodeShape> shapes = eligibleShapes(status, constraints);
+            eligible.add(shapes);
+            if (shapes.isEmpty() && !status.nodePools().isEmpty()) {
+                withoutEligibleNodes.add(c);
+            }
             shapes.forEach(shape -> extended.addAll(shape.free().extended().keySet()));
             first[c + 1] = first[c] + shapes.size();
         }
@@ -49,17 +61,40 @@ final class Capacity {
         for (int c = 0; c < members.size(); c++) {
             MemberCluster.Status status = members.get(c).status();
             for (int s = first[c]; s < first[c + 1]; s++) {
-                nodes[s] = status.nodeShapes().get(s - first[c]).count();
+                nodes[s] = eligible.get(c).get(s - first[c]).count();
             }
+            ResourceVector usable =
+                    eligible.get(c).size() == status.nodeShapes().size()
+                            ? status.allocatable()
+                            : eligible.get(c).stream()
+                                    .map(shape -> shape.allocatable().times(shape.count()))
+                                    .reduce(ResourceVector.ZERO, ResourceVector::plus);
             for (int r = 0; r < resources.size(); r++) {
                 for (int s = first[c]; s < first[c + 1]; s++) {
-                    onNode[r][s] = amount(status.nodeShapes().get(s - first[c]).free(), r);
+                    onNode[r][s] = amount(eligible.get(c).get(s - first[c]).free(), r);
                     free[r][c] += onNode[r][s] * nodes[s];
                 }
-                allocatable[r][c] = amount(status.allocatable(), r);
-                offered[r][c] = allocatable[r][c] - amount(status.foreign(), r);
+                allocatable[r][c] = amount(usable, r);
+                offered[r][c] = amount(status.allocatable(), r) - amount(status.foreign(), r);
             }
         }
+    }
+
+    private static List<NodeShape> eligibleShapes(
+            MemberCluster.Status status, NodeConstraints constraints) {
+        return status.nodePools().isEmpty()
+                ? status.nodeShapes()
+                : status.nodeShapes().stream()
+                        .filter(shape -> constraints.allows(status.poolOf(shape)))
+                        .toList();
+    }
+
+    List<NodeShape> shapes(int cluster) {
+        return eligible.get(cluster);
+    }
+
+    List<Integer> withoutEligibleNodes() {
+        return Collections.unmodifiableList(withoutEligibleNodes);
     }
 
     /** The resources that a pod asks for; -1 for one that no node has. */
@@ -95,12 +130,12 @@ final class Capacity {
         return resources.get(resource);
     }
 
-    /** Free on all nodes of a cluster together. */
+    /** Free on the eligible nodes of a cluster together. */
     double free(int resource, int cluster) {
         return free[resource][cluster];
     }
 
-    /** On all nodes of a cluster together, whoever uses it. */
+    /** On the eligible nodes of a cluster together, whoever uses it. */
     double allocatable(int resource, int cluster) {
         return allocatable[resource][cluster];
     }

@@ -4,6 +4,7 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.policy.ClusterAffinity;
+import dev.portolan.model.workload.NodeConstraints;
 
 import java.util.BitSet;
 import java.util.HashMap;
@@ -21,9 +22,12 @@ import java.util.stream.IntStream;
 public final class Fleet {
     private static final int REMEMBERED = 1_024;
 
+    /** A capacity takes about half a megabyte for 1,000 clusters, so fewer are cached. */
+    private static final int CACHED_CAPACITIES = 64;
+
     private final List<MemberCluster> members;
     private final Map<ClusterName, Integer> positions = new HashMap<>();
-    private final Capacity capacity;
+    private final Memo<NodeConstraints, Capacity> capacities;
     private final RoundTrips roundTrips;
     private final List<Integer> silent;
     private final List<Integer> tainted;
@@ -47,7 +51,8 @@ public final class Fleet {
                 positions(member ->
                         member.spec().taints().stream()
                                 .anyMatch(taint -> !taint.key().equals(Taint.UNREACHABLE)));
-        this.capacity = new Capacity(members);
+        this.capacities =
+                new Memo<>(CACHED_CAPACITIES, constraints -> new Capacity(members, constraints));
         this.roundTrips = new RoundTrips(members, positions);
     }
 
@@ -81,8 +86,8 @@ public final class Fleet {
         return roundTrips;
     }
 
-    Capacity capacity() {
-        return capacity;
+    Capacity capacity(NodeConstraints constraints) {
+        return capacities.of(constraints);
     }
 
     public boolean isReady(int cluster) {

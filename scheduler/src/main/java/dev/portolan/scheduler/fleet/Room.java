@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  */
 public final class Room {
     private final Fleet fleet;
+    private final Capacity capacity;
     private final List<Claim> claims;
     private final ResourceVector pod;
     private final int[] requested;
@@ -42,9 +43,10 @@ public final class Room {
      */
     Room(Fleet fleet, List<Claim> claims, PlacementRequest request) {
         this.fleet = fleet;
+        this.capacity = fleet.capacity(request.workload().nodeConstraints());
         this.claims = claims;
         this.pod = request.workload().request();
-        this.requested = fleet.capacity().requested(pod);
+        this.requested = capacity.requested(pod);
         this.wanted = new double[requested.length];
         this.left = new double[requested.length][fleet.size()];
         this.fits = new int[fleet.size()];
@@ -55,7 +57,7 @@ public final class Room {
             return;
         }
         for (int i = 0; i < requested.length; i++) {
-            wanted[i] = fleet.capacity().amount(pod, requested[i]);
+            wanted[i] = capacity.amount(pod, requested[i]);
             subtractClaims(requested[i], left[i]);
         }
         count();
@@ -90,7 +92,6 @@ public final class Room {
     }
 
     private void subtractClaims(int resource, double[] free) {
-        Capacity capacity = fleet.capacity();
         for (int c = 0; c < free.length; c++) {
             Claim claim = claims.get(c);
             free[c] =
@@ -107,7 +108,7 @@ public final class Room {
             Arrays.fill(fits, Integer.MAX_VALUE);
             return;
         }
-        long[] onNodes = fleet.capacity().onNodes(requested, wanted);
+        long[] onNodes = capacity.onNodes(requested, wanted);
         own.forEach((c, mine) -> {
             if (!mine.used().equals(ResourceVector.ZERO)) {
                 onNodes[c] += mine.used().fits(pod);
@@ -120,7 +121,7 @@ public final class Room {
             }
             ResourceVector coming = coming(c);
             if (onNodes[c] > 0 && coming.pods() > 0) {
-                onNodes[c] -= fleet.capacity().takenBy(coming, c, requested, wanted);
+                onNodes[c] -= capacity.takenBy(coming, c, requested, wanted);
             }
             fits[c] = Math.clamp(Math.min(onNodes[c], (long) inTotal), 0, Integer.MAX_VALUE);
         }
@@ -138,7 +139,7 @@ public final class Room {
             if (counts(i)) {
                 double held = 0;
                 for (Claim claim : claims) {
-                    held += fleet.capacity().amount(claim.total(), requested[i]);
+                    held += capacity.amount(claim.total(), requested[i]);
                 }
                 if (held > 0) {
                     ratios += wanted[i] * pods / held;
@@ -169,7 +170,7 @@ public final class Room {
         Claim claim = claims.get(cluster);
         Own mine = own.getOrDefault(cluster, Own.NOTHING);
         ResourceVector onNodes = mine.used();
-        for (NodeShape shape : status.nodeShapes()) {
+        for (NodeShape shape : eligibleShapes(cluster)) {
             onNodes = onNodes.plus(shape.free().times(shape.count()));
         }
         ResourceVector pending =
@@ -201,7 +202,7 @@ public final class Room {
                 double percent = percent(i, cluster, pods);
                 if (percent < least) {
                     least = percent;
-                    scarcest = fleet.capacity().name(requested[i]);
+                    scarcest = capacity.name(requested[i]);
                 }
             }
         }
@@ -233,13 +234,37 @@ public final class Room {
     }
 
     private double percent(int request, int cluster, int pods) {
-        double all = fleet.capacity().allocatable(requested[request], cluster);
+        double all = capacity.allocatable(requested[request], cluster);
         double after = left[request][cluster] - wanted[request] * pods;
         return all <= 0 ? 0 : Math.clamp(100 * after / all, 0, 100);
     }
 
     /** Why not even one fits, with the resource and the numbers. */
     public String shortage(int cluster) {
+        int eligible = nodes(eligibleShapes(cluster));
+        int all = nodes(fleet.member(cluster).status().nodeShapes());
+        return missingResource(cluster)
+                + (eligible == all
+                        ? ""
+                        : " (labels and taints allow the pod on %d of its %d nodes)"
+                                .formatted(eligible, all));
+    }
+
+    /** Returns the schedulable nodes that the pod's constraints allow. */
+    public List<NodeShape> eligibleShapes(int cluster) {
+        return capacity.shapes(cluster);
+    }
+
+    /** Returns the clusters that have nodes, but no eligible one. */
+    public List<Integer> withoutEligibleNodes() {
+        return capacity.withoutEligibleNodes();
+    }
+
+    private static int nodes(List<NodeShape> shapes) {
+        return shapes.stream().mapToInt(NodeShape::count).sum();
+    }
+
+    private String missingResource(int cluster) {
         String name = fleet.member(cluster).name().value();
         ResourceVector total = free(cluster);
         String scarce = pod.firstBeyond(total);
@@ -253,7 +278,7 @@ public final class Room {
                     + " free beside what is reserved";
         }
         ResourceVector largest = ResourceVector.ZERO;
-        for (NodeShape shape : fleet.member(cluster).status().nodeShapes()) {
+        for (NodeShape shape : eligibleShapes(cluster)) {
             largest = largest.max(shape.free());
         }
         String beyond = pod.firstBeyond(largest);

@@ -1,5 +1,7 @@
 package dev.portolan.scheduler.rebalance;
 
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.cluster.NodeShape;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.ReplicaRule;
 import dev.portolan.model.rebalance.Value;
@@ -99,8 +101,18 @@ public final class Demand {
 
     /** Others may leave: what counts is how large the nodes are, not what is free on them now. */
     private static int onEmptyNodes(Scene scene, int cluster) {
+        MemberCluster.Status status = scene.member(cluster).status();
+        List<NodeShape> eligible = scene.room().eligibleShapes(cluster);
+        if (!status.nodePools().isEmpty()
+                && !eligible.equals(
+                        status.nodeShapes().stream()
+                                .filter(shape -> status.poolOf(shape).taints().isEmpty())
+                                .toList())) {
+            // The search knows only a cluster's total, so it cannot free particular nodes.
+            return Math.min(scene.room().fits(cluster), scene.request().workload().replicas());
+        }
         long fits =
-                scene.member(cluster).status().nodeShapes().stream()
+                eligible.stream()
                         .mapToLong(shape ->
                                 (long) shape.count()
                                         * shape.allocatable()

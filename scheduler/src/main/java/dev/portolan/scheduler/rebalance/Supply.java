@@ -68,9 +68,9 @@ public final class Supply {
                                             view.members().get(c).name().value(),
                                             ResourceVector.ZERO))
                             .max(ResourceVector.ZERO);
-            allocatable[c] = amounts(resources, status.allocatable());
-            offered[c] =
-                    amounts(resources, status.allocatable().minus(status.foreign()).minus(others));
+            ResourceVector usable = status.allocatable().minus(freeOnTaintedNodes(status));
+            allocatable[c] = amounts(resources, usable);
+            offered[c] = amounts(resources, usable.minus(status.foreign()).minus(others));
             double filling = Double.POSITIVE_INFINITY;
             for (int r = 0; r < SCARCE; r++) {
                 filling = mean[r] > 0 ? Math.min(filling, allocatable[c][r] / mean[r]) : filling;
@@ -78,6 +78,13 @@ public final class Supply {
             slope[c] = Double.isInfinite(filling) ? 0 : POINTS * weight * filling;
         }
         return new Supply(List.copyOf(resources), offered, allocatable, slope);
+    }
+
+    private static ResourceVector freeOnTaintedNodes(MemberCluster.Status status) {
+        return status.nodeShapes().stream()
+                .filter(shape -> !status.poolOf(shape).taints().isEmpty())
+                .map(shape -> shape.free().times(shape.count()))
+                .reduce(ResourceVector.ZERO, ResourceVector::plus);
     }
 
     /** What the workloads in question hold by themselves, by cluster. */

@@ -116,6 +116,32 @@ spec:
                       allocatable: {$ref: dev.portolan.Resources, description: What each of them offers to pods.}
                       free: {$ref: dev.portolan.Resources, description: What is left on each of them.}
                       count: {type: integer, format: int32, minimum: 1, description: How many there are.}
+                      pool: {type: integer, format: int32, minimum: 0, description: The index of their pool in nodePools.}
+                nodePools:
+                  type: array
+                  description: The labels and taints of its nodes, in at most 32 groups.
+                  items:
+                    type: object
+                    properties:
+                      labels:
+                        type: object
+                        description: The labels that all nodes of the pool share. A node's name is listed as metadata.name.
+                        additionalProperties: {type: string}
+                      mixedLabels:
+                        type: object
+                        description: The values of the labels in which the nodes differ. A list is empty if there are too many.
+                        additionalProperties: {type: array, items: {type: string}}
+                      truncated: {type: boolean, description: Whether the nodes have further labels that are not listed.}
+                      taints:
+                        type: array
+                        description: The taints of each node of the pool.
+                        items:
+                          type: object
+                          required: [key, effect]
+                          properties:
+                            key: {type: string, description: The taint's key.}
+                            value: {type: string, description: The taint's value.}
+                            effect: {type: string, enum: [NoSchedule, NoExecute], description: The effect on pods that do not tolerate it.}
                 allocatable: {$ref: dev.portolan.Resources, description: What all ready nodes offer to pods.}
                 foreign: {$ref: dev.portolan.Resources, description: What pods use that no placement accounts for.}
                 storage:

@@ -1,0 +1,108 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.Federation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Placement agrees with the members' own schedulers about node labels and taints. */
+@EndToEnd
+class NodeConstraintsIT {
+    private static final String NAMESPACE = "node-constraints";
+
+    private final Federation federation;
+    private final Kubectl control;
+
+    NodeConstraintsIT(Federation federation) {
+        this.federation = federation;
+        this.control = federation.control().in(NAMESPACE);
+    }
+
+    @AfterEach
+    void deleteNamespace() {
+        control.run("delete", "namespace", NAMESPACE, "--wait=false", "--ignore-not-found");
+    }
+
+    @Test
+    void podsGoOnlyWhereANodeAcceptsThem() {
+        Kubectl gamma = federation.member("gamma").in(NAMESPACE);
+        String node = gamma.field("nodes", "{.items[-1].metadata.name}");
+        gamma.run("taint", "node", node, "e2e/team=ml:NoSchedule");
+        try {
+            gamma.run("label", "node", node, "e2e/disk=ssd");
+            applyWorkloads(gamma.get("node/" + node).labels().get("kubernetes.io/arch"));
+
+            eventually(() ->
+                    assertThat(gamma.field("pods", "{.items[*].spec.nodeName}").split(" ", -1))
+                            .containsExactly(node, node, node));
+            assertThat(clusters("tolerant")).isEqualTo("gamma");
+            assertRefused("intolerant", "does not tolerate: e2e/team=ml:NoSchedule");
+            assertRefused("mainframe", "no node of alpha matches kubernetes.io/arch=s390x");
+
+            gamma.run("taint", "node", node, "e2e/team-");
+            eventually(() -> assertThat(clusters("intolerant")).isEqualTo("gamma"));
+        } finally {
+            gamma.attempt("taint", "node", node, "e2e/team-");
+            gamma.run("label", "node", node, "e2e/disk-");
+        }
+    }
+
+    private void applyWorkloads(String architecture) {
+        control.run("create", "namespace", NAMESPACE);
+        control.apply(
+"""
+apiVersion: portolan.dev/v1alpha1
+kind: PlacementPolicy
+metadata: {name: even}
+spec:
+  resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
+  replicas: {mode: Divide, division: Even}
+"""
+                        + deployment("intolerant", "nodeSelector: {e2e/disk: ssd}")
+                        + deployment("mainframe", "nodeSelector: {kubernetes.io/arch: s390x}")
+                        + deployment(
+                                "tolerant",
+"""
+nodeSelector: {kubernetes.io/arch: %s}
+tolerations: [{key: e2e/team, value: ml}]
+affinity:
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms:
+        - matchExpressions: [{key: e2e/disk, operator: Exists}]
+"""
+                                        .formatted(architecture)));
+    }
+
+    private void assertRefused(String name, String reason) {
+        assertThat(clusters(name)).isEmpty();
+        assertThat(federation.portolan("explain", "deployment/" + name, "-n", NAMESPACE).success())
+                .contains(reason);
+    }
+
+    private String clusters(String name) {
+        return control.field("placement/" + name + "-deployment", "{.spec.clusters[*].cluster}");
+    }
+
+    private static String deployment(String name, String constraints) {
+        return
+"""
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: %1$s}
+spec:
+  replicas: 3
+  selector: {matchLabels: {app: %1$s}}
+  template:
+    metadata: {labels: {app: %1$s}}
+    spec:
+      terminationGracePeriodSeconds: 1
+      containers: [{name: main, image: "busybox:1", command: [sleep, "3600"]}]
+"""
+                        .formatted(name)
+                + constraints.indent(6);
+    }
+}

@@ -1,0 +1,143 @@
+package dev.portolan.model.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.cluster.NodePool;
+import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.policy.Toleration;
+import dev.portolan.model.resource.Json;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The hard constraints of a pod on its node, as kube-scheduler's NodeAffinity, NodeName and
+ * TaintToleration plugins apply them. Preferences are left to the member's scheduler.
+ *
+ * @param selector requirements that must all hold: {@code nodeSelector}, {@code nodeName} and
+ *     {@code os.name}
+ * @param affinityTerms the terms of the required node affinity, of which one must hold if there are
+ *     any; an empty term matches no node
+ */
+public record NodeConstraints(
+        List<NodeRequirement> selector,
+        List<List<NodeRequirement>> affinityTerms,
+        List<Toleration> tolerations) {
+    /** The constraints of a pod that runs on any untainted node. */
+    public static final NodeConstraints NONE = new NodeConstraints(List.of(), List.of(), List.of());
+
+    private static final String TERMS =
+            "/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms";
+
+    public NodeConstraints {
+        selector = List.copyOf(selector);
+        affinityTerms = affinityTerms.stream().map(List::copyOf).toList();
+        tolerations = List.copyOf(tolerations);
+    }
+
+    /**
+     * Reads the constraints from a pod's spec.
+     *
+     * @throws DocumentException if a requirement is malformed
+     */
+    public static NodeConstraints of(JsonNode spec) {
+        List<NodeRequirement> selector = new ArrayList<>();
+        spec.path("nodeSelector")
+                .properties()
+                .forEach(label ->
+                        selector.add(
+                                NodeRequirement.equalTo(
+                                        label.getKey(), label.getValue().asText(""))));
+        String os = spec.path("os").path("name").asText("");
+        if (!os.isEmpty()) {
+            selector.add(NodeRequirement.equalTo("kubernetes.io/os", os));
+        }
+        List<Toleration> tolerations = new ArrayList<>();
+        spec.path("tolerations").forEach(entry -> toleration(entry).ifPresent(tolerations::add));
+        String nodeName = spec.path("nodeName").asText("");
+        if (!nodeName.isEmpty()) {
+            selector.add(NodeRequirement.equalTo(NodePool.NAME_FIELD, nodeName));
+            // Such a pod bypasses the scheduler, and the kubelet enforces only NoExecute.
+            tolerations.add(
+                    new Toleration(
+                            "",
+                            Toleration.Operator.Exists,
+                            "",
+                            Optional.of(Taint.Effect.NoSchedule),
+                            Optional.empty()));
+        }
+        return new NodeConstraints(
+                selector,
+                spec.at(TERMS).valueStream().map(NodeConstraints::term).toList(),
+                tolerations);
+    }
+
+    private static List<NodeRequirement> term(JsonNode term) {
+        return Stream.of("matchExpressions", "matchFields")
+                .flatMap(field -> term.path(field).valueStream())
+                .map(requirement -> Json.read(requirement, NodeRequirement.class))
+                .toList();
+    }
+
+    /** Returns empty for a toleration that matches no NoSchedule or NoExecute taint. */
+    private static Optional<Toleration> toleration(JsonNode entry) {
+        String key = entry.path("key").asText("");
+        boolean exists = entry.path("operator").asText().equals("Exists");
+        String effectName = entry.path("effect").asText("");
+        Optional<Taint.Effect> effect = Taint.effectNamed(effectName);
+        if ((key.isEmpty() && !exists) || (effect.isEmpty() && !effectName.isEmpty())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Toleration(
+                        key,
+                        exists ? Toleration.Operator.Exists : Toleration.Operator.Equal,
+                        entry.path("value").asText(""),
+                        effect,
+                        Optional.empty()));
+    }
+
+    /** Returns true if the pod may be scheduled to the pool's nodes. */
+    public boolean allows(NodePool pool) {
+        return selects(pool)
+                && (pool.taints().isEmpty() || pool.taints().stream().allMatch(this::tolerates));
+    }
+
+    /** Returns true if the pool's labels may match, whatever its taints are. */
+    public boolean selects(NodePool pool) {
+        return allMatch(selector, pool)
+                && (affinityTerms.isEmpty()
+                        || affinityTerms.stream()
+                                .anyMatch(term -> !term.isEmpty() && allMatch(term, pool)));
+    }
+
+    public boolean tolerates(Taint taint) {
+        return tolerations.stream().anyMatch(toleration -> toleration.tolerates(taint));
+    }
+
+    /** Returns the label requirements for a message: {@code disk=ssd and (zone=a or zone=b)}. */
+    public String display() {
+        if (affinityTerms.isEmpty()) {
+            return display(selector);
+        }
+        String terms =
+                affinityTerms.stream()
+                        .map(NodeConstraints::display)
+                        .collect(Collectors.joining(" or ", "(", ")"));
+        return selector.isEmpty() ? terms : display(selector) + " and " + terms;
+    }
+
+    private static String display(List<NodeRequirement> requirements) {
+        return requirements.stream()
+                .map(NodeRequirement::display)
+                .collect(Collectors.joining(" and "));
+    }
+
+    private static boolean allMatch(List<NodeRequirement> requirements, NodePool pool) {
+        return requirements.isEmpty()
+                || requirements.stream().allMatch(requirement -> requirement.mayMatch(pool));
+    }
+}

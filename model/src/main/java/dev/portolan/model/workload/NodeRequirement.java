@@ -1,0 +1,73 @@
+package dev.portolan.model.workload;
+
+import dev.portolan.model.cluster.NodePool;
+import dev.portolan.model.resource.Json;
+
+import java.util.List;
+
+/** One condition on a node's labels: Kubernetes' {@code NodeSelectorRequirement}. */
+public record NodeRequirement(String key, Operator operator, List<String> values) {
+    public enum Operator {
+        In,
+        NotIn,
+        Exists,
+        DoesNotExist,
+        Gt,
+        Lt
+    }
+
+    public NodeRequirement {
+        if (key == null || operator == null) {
+            throw new IllegalArgumentException(
+                    "a node selector requirement needs a key and an operator");
+        }
+        values = Json.listOrEmpty(values);
+    }
+
+    static NodeRequirement equalTo(String key, String value) {
+        return new NodeRequirement(key, Operator.In, List.of(value));
+    }
+
+    /** Returns false only if it is certain that no node of the pool meets the requirement. */
+    boolean mayMatch(NodePool pool) {
+        String shared = pool.labels().get(key);
+        if (shared != null) {
+            return matches(shared);
+        }
+        if (operator == Operator.NotIn || operator == Operator.DoesNotExist) {
+            return true;
+        }
+        List<String> mixed = pool.mixedLabels().get(key);
+        return mixed == null
+                ? pool.truncated()
+                : mixed.isEmpty() || mixed.stream().anyMatch(this::matches);
+    }
+
+    private boolean matches(String value) {
+        return switch (operator) {
+            case In -> values.contains(value);
+            case NotIn -> !values.contains(value);
+            case Exists -> true;
+            case DoesNotExist -> false;
+            case Gt -> compareToBound(value) > 0;
+            case Lt -> compareToBound(value) < 0;
+        };
+    }
+
+    /** Returns 0 unless both sides are integers: in Kubernetes, neither Gt nor Lt matches then. */
+    private int compareToBound(String value) {
+        try {
+            return values.size() == 1
+                    ? Long.compare(Long.parseLong(value), Long.parseLong(values.getFirst()))
+                    : 0;
+        } catch (NumberFormatException _) {
+            return 0;
+        }
+    }
+
+    String display() {
+        return operator == Operator.In && values.size() == 1
+                ? key + "=" + values.getFirst()
+                : key + " " + operator + (values.isEmpty() ? "" : " " + values);
+    }
+}
