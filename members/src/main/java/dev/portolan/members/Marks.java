@@ -48,6 +48,11 @@ public final class Marks {
 
     private Marks() {}
 
+    /** Returns true for a ServiceImport, Service or EndpointSlice that stands for an import. */
+    public static boolean isImport(Document object) {
+        return "import".equals(object.labels().get(DERIVED));
+    }
+
     /** Whether {@code object} carries the label of this federation. */
     public static boolean isOurs(Document object, FederationUid federation) {
         return federation.value().equals(object.text("metadata", "labels", FEDERATION));

@@ -220,6 +220,10 @@ final class ApplyPlanner {
             return Optional.of("is left to the member: others may use it");
         }
         Document present = input.world().present().get(key);
+        if (present != null && Marks.isImport(present)) {
+            return Optional
+                    .empty(); // a stale EndpointSlice would send traffic to pods that are gone
+        }
         if (present != null && JobRule.isKept(key, present, input.world())) {
             return Optional.of("has finished and stays until the Job is deleted");
         }

@@ -32,8 +32,6 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class MemberConnection implements AutoCloseable {
     private static final int CONFLICT_RETRIES = 4;
     private static final String JSON = "application/json";
-    private static final String APPLY_QUERY =
-            "?fieldManager=" + Marks.FIELD_MANAGER + "&force=true";
 
     /**
      * A resourceVersion that no object has. Server-side apply ignores it when it creates an object
@@ -189,7 +187,8 @@ public final class MemberConnection implements AutoCloseable {
                         + " "
                         + (resource.namespaced() ? object.namespace() + "/" : "")
                         + object.name();
-        if (resource.namespaced()) {
+        boolean createsNamespace = resource.namespaced() && !Marks.isImport(object);
+        if (createsNamespace) {
             ensureNamespace(object.namespace());
         }
         MemberApi.Answer answer = new MemberApi.Answer(409, Document.empty());
@@ -199,18 +198,13 @@ public final class MemberConnection implements AutoCloseable {
                     .ifPresent(found -> requireTerm(found, term, what));
             existing.ifPresent(found -> requireAllowed(found, guard));
             Document body = existing.map(found -> guard.retain(object, found)).orElse(object);
-            answer =
-                    api.send(
-                            "PATCH",
-                            path + APPLY_QUERY,
-                            "application/apply-patch+yaml",
-                            fenced(body, existing, term));
+            answer = ServerSideApply.send(api, path, fenced(body, existing, term));
             if (answer.isSuccess()) {
                 return object.has("status")
                         ? withStatus(path, object, answer.body(), what)
                         : answer.body();
             }
-            if (answer.code() == 404 && resource.namespaced()) {
+            if (answer.code() == 404 && createsNamespace) {
                 namespacesSeen.remove(object.namespace());
                 ensureNamespace(object.namespace());
             } else if (answer.code() != 409) {
@@ -262,11 +256,7 @@ public final class MemberConnection implements AutoCloseable {
                 .put("namespace", object.namespace().name())
                 .put("resourceVersion", seen.text("metadata", "resourceVersion"));
         body.set("status", object.at("status").deepCopy());
-        return api.send(
-                "PATCH",
-                path + "/status" + APPLY_QUERY,
-                "application/apply-patch+yaml",
-                Document.owning(body));
+        return ServerSideApply.send(api, path + "/status", Document.owning(body));
     }
 
     /**

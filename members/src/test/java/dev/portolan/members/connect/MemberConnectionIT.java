@@ -7,6 +7,8 @@ import com.sun.net.httpserver.HttpServer;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.control.Term;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
 import org.junit.jupiter.api.AfterEach;
@@ -102,6 +104,33 @@ class MemberConnectionIT {
         assertThat(catalog.kinds())
                 .containsExactly("apps/v1/Deployment", "apps/v1beta1/Deployment", "v1/Pod");
         assertThat(catalog.find(ResourceType.DEPLOYMENTS).orElseThrow().version()).isEqualTo("v1");
+    }
+
+    @Test
+    void anImportDoesNotCreateItsNamespace() {
+        documents.put("/api", "{'kind': 'APIVersions', 'versions': ['v1']}");
+        documents.put("/apis", "{'kind': 'APIGroupList'}");
+        documents.put("/api/v1", list("v1", "services", "Service"));
+        Document derived =
+                Document.parse(
+                        """
+                        {"apiVersion": "v1", "kind": "Service",
+                         "metadata": {"namespace": "gone", "name": "web", "labels": {"portolan.dev/derived": "import"}}}
+                        """);
+        var client =
+                clients.open(
+                        "http://127.0.0.1:" + server.getAddress().getPort(),
+                        new MemberCredentials(
+                                Optional.empty(), Optional.of("token"), Optional.empty()));
+
+        try (var connection = new MemberConnection(new ClusterName("fra"), client, TIMEOUT)) {
+            assertThatThrownBy(() ->
+                            connection.apply(derived, new Term(1), MemberConnection.Guard.NONE))
+                    .isInstanceOf(MemberException.class);
+        }
+        assertThat(asked)
+                .contains("/api/v1/namespaces/gone/services/web")
+                .doesNotContain("/api/v1/namespaces");
     }
 
     @Test

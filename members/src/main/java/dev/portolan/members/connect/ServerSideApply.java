@@ -1,0 +1,36 @@
+package dev.portolan.members.connect;
+
+import dev.portolan.members.Marks;
+import dev.portolan.model.resource.Document;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Sends server-side apply requests as Portolan's field manager. */
+final class ServerSideApply {
+    private static final String QUERY = "?fieldManager=" + Marks.FIELD_MANAGER + "&force=true";
+    private static final Pattern UNDECLARED =
+            Pattern.compile("\\.(spec|status)\\.(\\w+): field not declared in schema");
+
+    private ServerSideApply() {}
+
+    /**
+     * Returns the member's answer. The MCS API gains optional fields without a new version, so a
+     * ServiceImport is sent again without those that the member's CRD lacks.
+     */
+    static MemberApi.Answer send(MemberApi api, String path, Document body) {
+        MemberApi.Answer answer =
+                api.send("PATCH", path + QUERY, "application/apply-patch+yaml", body);
+        if (answer.isSuccess() || !body.kind().equals("ServiceImport")) {
+            return answer;
+        }
+        Matcher field = UNDECLARED.matcher(answer.body().text("message"));
+        if (!field.find() || !body.has(field.group(1), field.group(2))) {
+            return answer;
+        }
+        return send(
+                api,
+                path,
+                body.edit(root -> root.withObject("/" + field.group(1)).remove(field.group(2))));
+    }
+}
