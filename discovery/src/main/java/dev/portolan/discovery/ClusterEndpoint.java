@@ -2,13 +2,19 @@ package dev.portolan.discovery;
 
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.service.Endpoint;
+import dev.portolan.model.service.ServicePort;
+
+import java.util.List;
+import java.util.Optional;
 
 /**
  * An endpoint with the member that it runs in.
  *
  * @param rank 0 in the nearest member, more in others; also 0 where nobody knows how far it is
+ * @param ports see {@link Exporter#endpointPorts}
  */
-public record ClusterEndpoint(ClusterName cluster, Endpoint endpoint, int rank) {
+public record ClusterEndpoint(
+        ClusterName cluster, Endpoint endpoint, int rank, Optional<List<ServicePort>> ports) {
     public String address() {
         return endpoint.address();
     }

@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param gatewayAddresses where the service can be reached from outside the member
  * @param share in how many of ten answers it may be: all but where it starts slowly
  * @param drained whether it gets no new clients of this service while others can take them
+ * @param endpointPorts the ports of a headless service that this member backs, with the numbers
+ *     that its pods listen on; absent if these are the service's ports
  */
 public record Exporter(
         ClusterName cluster,
@@ -22,7 +24,8 @@ public record Exporter(
         List<String> gatewayAddresses,
         List<Endpoint> endpoints,
         int share,
-        boolean drained) {
+        boolean drained,
+        Optional<List<ServicePort>> endpointPorts) {
     /** One that has long served. */
     public Exporter(
             ClusterName cluster,
@@ -30,7 +33,15 @@ public record Exporter(
             List<ServicePort> ports,
             List<String> gatewayAddresses,
             List<Endpoint> endpoints) {
-        this(cluster, member, ports, gatewayAddresses, endpoints, SlowStart.FULL, false);
+        this(
+                cluster,
+                member,
+                ports,
+                gatewayAddresses,
+                endpoints,
+                SlowStart.FULL,
+                false,
+                Optional.empty());
     }
 
     public Exporter {
@@ -57,7 +68,15 @@ public record Exporter(
                 gatewayAddresses.stream()
                         .map(address -> new Endpoint(address, Optional.empty(), ready))
                         .toList();
-        return new Exporter(cluster, member, ports, gatewayAddresses, gateways, share, drained);
+        return new Exporter(
+                cluster,
+                member,
+                ports,
+                gatewayAddresses,
+                gateways,
+                share,
+                drained,
+                Optional.empty());
     }
 
     public int readyEndpoints() {

@@ -19,8 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What one member reports of a service, as far as names depend on it; and how that is written in
- * few bytes.
+ * The part of a member's MemberService that DNS depends on, and its compact encoding.
  *
  * @param since the revision at which the report came to be, for exports of one age
  * @param exports whether the member has a service of that name itself, and not an import alone
@@ -28,6 +27,8 @@ import java.util.TreeMap;
  * @param servingSince since when it has had ready endpoints, as far as somebody has seen it begin
  * @param gateways whether clients inside members get gateways too
  * @param drained whether it gets no new clients while others can take them
+ * @param targetPorts the ports that the pods of a headless service listen on; empty if these are
+ *     the service's ports
  */
 record Report(
         ClusterName cluster,
@@ -42,7 +43,8 @@ record Report(
         Optional<Integer> sessionAffinitySeconds,
         Optional<Instant> exportedAt,
         Optional<Instant> servingSince,
-        boolean drained) {
+        boolean drained,
+        List<ServicePort> targetPorts) {
     private static final int EXPORTS = 1;
     private static final int HEADLESS = 2;
     private static final int GATEWAYS = 4;
@@ -50,6 +52,7 @@ record Report(
     private static final int EXPORTED = 16;
     private static final int SERVING = 32;
     private static final int DRAINED = 64;
+    private static final int TARGET_PORTS = 128;
 
     /** By their numbers; any other is written out. */
     private static final List<String> PROTOCOLS = List.of("TCP", "UDP", "SCTP");
@@ -68,7 +71,10 @@ record Report(
                 spec.sessionAffinitySeconds(),
                 spec.exportedAt(),
                 spec.servingSince(),
-                spec.drained());
+                spec.drained(),
+                spec.headless() && !spec.ports().containsAll(spec.targetPorts())
+                        ? spec.targetPorts()
+                        : List.of());
     }
 
     /** Those that make a service: one for each member that exports or imports it. */
@@ -91,7 +97,8 @@ record Report(
                             Optional.empty(),
                             Optional.empty(),
                             Optional.empty(),
-                            exporter.drained()));
+                            exporter.drained(),
+                            List.of()));
         }
         importIps.forEach((member, addresses) ->
                 reports.add(
@@ -108,7 +115,8 @@ record Report(
                                 Optional.empty(),
                                 Optional.empty(),
                                 Optional.empty(),
-                                false)));
+                                false,
+                                List.of())));
         return reports;
     }
 
@@ -126,6 +134,23 @@ record Report(
         return headless == other.headless
                 && ports.equals(other.ports)
                 && sessionAffinitySeconds.equals(other.sessionAffinitySeconds);
+    }
+
+    /** Computes {@link Exporter#endpointPorts}. */
+    Optional<List<ServicePort>> endpointPorts(ExportConflicts.Resolution resolution) {
+        if (!headless || (targetPorts.isEmpty() && resolution.conflicts().isEmpty())) {
+            return Optional.empty();
+        }
+        List<ServicePort> backed = new ArrayList<>();
+        for (ServicePort port : resolution.ports()) {
+            resolution
+                    .backingPort(port, ports)
+                    .map(own -> own.namesakeIn(targetPorts).orElse(own))
+                    .ifPresent(target ->
+                            backed.add(
+                                    new ServicePort(port.name(), port.protocol(), target.port())));
+        }
+        return Optional.of(List.copyOf(backed));
     }
 
     /** To be compared with those of others. */
@@ -163,11 +188,22 @@ record Report(
                         | (sessionAffinitySeconds.isPresent() ? AFFINITY : 0)
                         | (exportedAt.isPresent() ? EXPORTED : 0)
                         | (servingSince.isPresent() ? SERVING : 0)
-                        | (drained ? DRAINED : 0));
+                        | (drained ? DRAINED : 0)
+                        | (targetPorts.isEmpty() ? 0 : TARGET_PORTS));
         to.putNumber(since.value());
         sessionAffinitySeconds.ifPresent(to::putNumber);
         exportedAt.ifPresent(at -> to.putNumber(at.toEpochMilli()));
         servingSince.ifPresent(at -> to.putNumber(at.toEpochMilli()));
+        if (!targetPorts.isEmpty()) {
+            writePorts(targetPorts, to);
+        }
+        writePorts(ports, to);
+        PackedAddresses.write(importIps, to);
+        PackedAddresses.write(gatewayAddresses, to);
+        PackedEndpoints.write(endpoints, to);
+    }
+
+    private static void writePorts(List<ServicePort> ports, RecordWriter to) {
         to.putNumber(ports.size());
         for (ServicePort port : ports) {
             int protocol = PROTOCOLS.indexOf(port.protocol());
@@ -178,9 +214,6 @@ record Report(
             }
             to.putNumber(port.port());
         }
-        PackedAddresses.write(importIps, to);
-        PackedAddresses.write(gatewayAddresses, to);
-        PackedEndpoints.write(endpoints, to);
     }
 
     static Report read(ClusterName cluster, RecordReader from) {
@@ -190,6 +223,7 @@ record Report(
                 (flags & AFFINITY) == 0 ? Optional.empty() : Optional.of(from.readCount());
         Optional<Instant> exportedAt = readTime(flags & EXPORTED, from);
         Optional<Instant> servingSince = readTime(flags & SERVING, from);
+        List<ServicePort> targetPorts = readTargetPorts(flags, from);
         return new Report(
                 cluster,
                 since,
@@ -203,7 +237,12 @@ record Report(
                 affinity,
                 exportedAt,
                 servingSince,
-                (flags & DRAINED) != 0);
+                (flags & DRAINED) != 0,
+                targetPorts);
+    }
+
+    private static List<ServicePort> readTargetPorts(int flags, RecordReader from) {
+        return (flags & TARGET_PORTS) == 0 ? List.of() : readPorts(from);
     }
 
     private static Optional<Instant> readTime(int flag, RecordReader from) {
@@ -228,6 +267,7 @@ record Report(
                 left--) {
             var _ = written.readNumber();
         }
+        var _ = readTargetPorts(flags, written);
         var _ = readPorts(written);
         for (int left = written.readCount(); left > 0; left--) {
             PackedAddress.readBytes(written, to);

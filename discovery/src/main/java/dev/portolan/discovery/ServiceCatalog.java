@@ -320,7 +320,9 @@ public final class ServiceCatalog {
     private static void addReady(Exporter exporter, int rank, List<ClusterEndpoint> to) {
         for (Endpoint endpoint : exporter.endpoints()) {
             if (endpoint.ready()) {
-                to.add(new ClusterEndpoint(exporter.cluster(), endpoint, rank));
+                to.add(
+                        new ClusterEndpoint(
+                                exporter.cluster(), endpoint, rank, exporter.endpointPorts()));
             }
         }
     }

@@ -180,7 +180,8 @@ record ServiceTable(
                             report.gatewayAddresses(),
                             report.endpoints(),
                             members.share(report, served),
-                            report.drained());
+                            report.drained(),
+                            report.endpointPorts(resolution));
             gateways |= report.gateways();
         }
         return new ImportedService(

@@ -10,6 +10,7 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.service.ServicePort;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -311,6 +312,28 @@ class CatalogBuilderTest {
 
         put(ResourceType.MEMBER_CLUSTERS, member("fra", "True"));
         assertThat(build().isAkinTo(after)).isFalse();
+    }
+
+    @Test
+    void headlessEndpointsHaveTheTargetPortsThatTheirMemberBacks() {
+        put(ResourceType.SERVICE_EXPORTS, export());
+        String report =
+                """
+                "headless":true,"endpoints":[{"address":"10.1.0.1","ready":true}],
+                "ports":[{"name":"%1$s","port":%2$d}],"targetPorts":[{"name":"%1$s","port":80%2$d}]
+                """;
+        put(ResourceType.MEMBER_SERVICES, service("ams", report.formatted("http", 80)));
+        put(ResourceType.MEMBER_SERVICES, service("dub", report.formatted("admin", 90)));
+        put(ResourceType.MEMBER_SERVICES, service("fra", report.formatted("http", 81)));
+
+        assertThat(build().find(CART).orElseThrow().exporters())
+                .extracting(exporter -> exporter.endpointPorts().orElseThrow())
+                .containsExactly(
+                        List.of(new ServicePort("http", "TCP", 8080)),
+                        List.of(new ServicePort("admin", "TCP", 8090)));
+        assertThat(membersBehind("10.1.0.1"))
+                .as("fra lost its only port")
+                .containsExactly("ams", "dub");
     }
 
     private List<String> membersBehind(String address) {

@@ -86,7 +86,8 @@ final class ServiceFixture {
                         last.gatewayAddresses(),
                         last.endpoints(),
                         share,
-                        drained));
+                        drained,
+                        Optional.empty()));
         return this;
     }
 

@@ -15,6 +15,7 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 import dev.portolan.dns.zone.Rules;
+import dev.portolan.model.service.ServicePort;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -309,7 +310,8 @@ final class ClusterSetNames {
                     target.labels().isEmpty()
                             ? service
                             : DomainName.below(service, target.labels().toArray(String[]::new));
-            for (var port : records.ports()) {
+            List<ServicePort> ports = target.serving(records.ports());
+            for (ServicePort port : ports) {
                 answers.putIfAbsent(
                         host.lowerCase() + port.port(),
                         ResourceRecord.srv(
@@ -320,7 +322,7 @@ final class ClusterSetNames {
                                 port.port(),
                                 host));
             }
-            if (!records.ports().isEmpty()) {
+            if (!ports.isEmpty()) {
                 additional.add(target.address().record(host, settings.ttl()));
             }
         }

@@ -11,6 +11,7 @@ import dev.portolan.model.service.ServicePort;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What stands behind a name of a service, for clients at one place.
@@ -41,10 +42,28 @@ record ServiceRecords(
      *     for the service itself
      * @param priority for SRV records (RFC 2782): those with a higher one are for when all others
      *     fail
+     * @param ports see {@link Exporter#endpointPorts}
      */
-    record Target(IpAddress address, List<String> labels, int priority) {
+    record Target(
+            IpAddress address,
+            List<String> labels,
+            int priority,
+            Optional<List<ServicePort>> ports) {
         Target {
             labels = List.copyOf(labels);
+        }
+
+        Target(IpAddress address, List<String> labels, int priority) {
+            this(address, labels, priority, Optional.empty());
+        }
+
+        /** Returns the ports on which this address serves the given ports of the service. */
+        List<ServicePort> serving(List<ServicePort> asked) {
+            return ports.isEmpty()
+                    ? asked
+                    : asked.stream()
+                            .flatMap(port -> port.namesakeIn(ports.get()).stream())
+                            .toList();
         }
     }
 
@@ -178,7 +197,8 @@ record ServiceRecords(
                                     new Target(
                                             ip,
                                             List.of(endpoint.label(), endpoint.cluster().value()),
-                                            endpoint.rank())));
+                                            endpoint.rank(),
+                                            endpoint.ports())));
         }
     }
 }
