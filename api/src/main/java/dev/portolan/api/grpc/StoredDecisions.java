@@ -111,17 +111,23 @@ final class StoredDecisions {
      * @param from after which revision; empty to begin with the decisions that are in force
      */
     Subscription watch(Namespace namespace, Optional<Revision> from, Watcher watcher) {
-        Revision start =
-                from.orElseGet(() -> {
-                    ResourceList list =
-                            store.list(ResourceType.PLACEMENTS, namespace, ReadLevel.LINEARIZABLE);
-                    list.items()
-                            .forEach(object ->
-                                    watcher.onDecision(object.content(), false, list.revision()));
-                    return list.revision();
-                });
+        Revision start = from.orElseGet(() -> sendCurrent(namespace, watcher));
         return store.watch(
                 List.of(ResourceType.PLACEMENTS), namespace, start, new Changes(watcher));
+    }
+
+    /**
+     * Sends the decisions in force, and returns their revision. Only the last one carries it: a
+     * client that resumed there after an earlier one would never get the rest.
+     */
+    private Revision sendCurrent(Namespace namespace, Watcher watcher) {
+        ResourceList list = store.list(ResourceType.PLACEMENTS, namespace, ReadLevel.LINEARIZABLE);
+        for (int i = 0; i < list.items().size(); i++) {
+            boolean last = i == list.items().size() - 1;
+            watcher.onDecision(
+                    list.items().get(i).content(), false, last ? list.revision() : Revision.ZERO);
+        }
+        return list.revision();
     }
 
     /** Passes on changes of decisions, and not what the members report meanwhile. */
