@@ -25,6 +25,7 @@ grpc:
   listen: 0.0.0.0:8444
 dns:
   # corefile: /etc/portolan/Corefile    # else clusterset.local on dns.listen
+  # globalZones: [example.org]          # without a Corefile: zones in which GlobalNames are answered
   # near: aws-frankfurt                  # the member that this node runs beside: orders answers for clients in no member
   listen: 0.0.0.0:1053
   health: 0.0.0.0:8080

@@ -203,7 +203,8 @@ public final class ConfigReader {
                         "dns.slowStart",
                         Duration.ofSeconds(30),
                         Duration.ZERO,
-                        Duration.ofHours(1)));
+                        Duration.ofHours(1)),
+                settings.texts("dns.globalZones"));
     }
 
     private Optional<String> near() {

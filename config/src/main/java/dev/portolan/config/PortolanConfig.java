@@ -108,6 +108,7 @@ public record PortolanConfig(
      *     that this node runs beside
      * @param slowStart until a member that has just come back, or just begun to serve, is in all
      *     the answers that it should be in; zero for at once
+     * @param globalZones the zones in which the built-in Corefile answers GlobalNames
      */
     public record Dns(
             Optional<Path> corefile,
@@ -117,7 +118,12 @@ public record PortolanConfig(
             HostPort ready,
             HostPort metrics,
             DnsUdp udp,
-            Duration slowStart) {}
+            Duration slowStart,
+            List<String> globalZones) {
+        public Dns {
+            globalZones = List.copyOf(globalZones);
+        }
+    }
 
     /**
      * How the resolver guards UDP against queries with a false sender. All of it is off by default.

@@ -348,7 +348,7 @@ public final class PortolanNode implements AutoCloseable {
                         address(dns.health()),
                         address(dns.ready()),
                         address(dns.metrics()))
-                .corefile();
+                .corefile(dns.globalZones());
     }
 
     private static dev.portolan.dns.corefile.HostPort address(HostPort address) {

@@ -3,9 +3,12 @@ package dev.portolan.dns;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.HostPort;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /**
- * What is served where nobody has written a Corefile: the names of the cluster set, and the pages
- * that say how it goes.
+ * The Corefile that is used if the settings name none. It serves the names of the cluster set,
+ * GlobalNames, health, readiness and metrics.
  *
  * @param listen for DNS, UDP and TCP
  * @param health for {@code /health}
@@ -13,9 +16,13 @@ import dev.portolan.dns.corefile.HostPort;
  * @param metrics for {@code /metrics}
  */
 public record BuiltInCorefile(HostPort listen, HostPort health, HostPort ready, HostPort metrics) {
-    /** The Corefile; {@code listen} must be a literal address. */
-    public Corefile corefile() {
-        return Corefile.parse(
+    /**
+     * Returns the Corefile; {@code listen} must be a literal address.
+     *
+     * @param globalZones the zones in which GlobalNames are answered
+     */
+    public Corefile corefile(List<String> globalZones) {
+        String clusterSet =
                 """
                 clusterset.local:%d in-addr.arpa:%d ip6.arpa:%d {
                     bind %s
@@ -33,6 +40,21 @@ public record BuiltInCorefile(HostPort listen, HostPort health, HostPort ready, 
                                 listen.address(),
                                 health,
                                 ready,
-                                metrics));
+                                metrics);
+        return Corefile.parse(
+                clusterSet
+                        + globalZones.stream().map(this::globalZone).collect(Collectors.joining()));
+    }
+
+    private String globalZone(String zone) {
+        return """
+        %s:%d {
+            bind %s
+            errors
+            prometheus %s
+            globalname
+        }
+        """
+                .formatted(zone, listen.port(), listen.address(), metrics);
     }
 }

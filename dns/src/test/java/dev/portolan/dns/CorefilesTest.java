@@ -100,10 +100,11 @@ class CorefilesTest {
     @Test
     void whatIsServedWithoutACorefileCanBeServed() {
         var any = new HostPort("127.0.0.1", 0);
-        Corefile corefile = new BuiltInCorefile(any, any, any, any).corefile();
+        Corefile corefile =
+                new BuiltInCorefile(any, any, any, any).corefile(List.of("example.org"));
 
         assertThat(DnsServer.check(corefile, DnsOptions.DEFAULT)).isEmpty();
-        assertThat(corefile.blocks()).hasSize(1);
+        assertThat(corefile.blocks()).hasSize(2);
     }
 
     @Test

@@ -172,7 +172,8 @@ final class DemoNodes {
                         at(wellKnown ? 8181 : 0),
                         at(wellKnown ? 9153 : 0),
                         new PortolanConfig.DnsUdp(false, Optional.empty(), 0),
-                        SLOW_START),
+                        SLOW_START,
+                        List.of()),
                 new PortolanConfig.Members(Duration.ofSeconds(3), Duration.ofMillis(500)),
                 new PortolanConfig.Volumes(Duration.ofMillis(500)),
                 new PortolanConfig.Telemetry(Optional.empty()));
