@@ -1,0 +1,228 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.Federation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** kubectl, gRPC and DNS together, while first the leader and then a member lose power. */
+@EndToEnd
+class AllInterfacesIT {
+    private static final String NAMESPACE = "all-interfaces";
+    private static final List<Integer> NODES = List.of(1, 2, 3);
+
+    private static final String POLICY_AND_NAME =
+            """
+            apiVersion: portolan.dev/v1alpha1
+            kind: PlacementPolicy
+            metadata: {name: shop}
+            spec:
+              resourceSelectors: [{apiVersion: apps/v1, kind: Deployment}]
+              replicas: {mode: Divide, division: Even}
+              tolerations:
+                - {key: portolan.dev/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 5}
+            ---
+            apiVersion: v1
+            kind: Service
+            metadata: {name: shop}
+            spec: {type: LoadBalancer, selector: {app: shop}, ports: [{port: 8088, targetPort: 8080}]}
+            ---
+            apiVersion: multicluster.x-k8s.io/v1beta1
+            kind: ServiceExport
+            metadata: {name: shop}
+            ---
+            apiVersion: portolan.dev/v1alpha1
+            kind: GlobalName
+            metadata: {name: shop}
+            spec:
+              hostname: shop.lab.example
+              service: shop
+              strategy: Failover
+              members: [{cluster: beta}, {cluster: alpha}]
+            """;
+
+    private static final String WORKLOAD =
+            """
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: shop, namespace: all-interfaces}
+            spec:
+              replicas: 3
+              selector: {matchLabels: {app: shop}}
+              template:
+                metadata: {labels: {app: shop}}
+                spec:
+                  terminationGracePeriodSeconds: 1
+                  containers:
+                    - name: httpd
+                      image: busybox:1
+                      command: [sh, -c, "mkdir /www; echo $NODE >/www/index.html; exec httpd -f -h /www -p 8080"]
+                      env: [{name: NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
+            """;
+
+    private final Federation federation;
+    private final List<Runnable> cleanups = new ArrayList<>();
+
+    AllInterfacesIT(Federation federation) {
+        this.federation = federation;
+    }
+
+    @Test
+    void aWatchAndAGlobalNameSurviveTheLeaderAndAMember(@TempDir Path folder) throws Exception {
+        assumeTrue(federation.controlNodes() == 3, "needs scripts/lab up --control-nodes 3");
+        int leader = leader();
+        List<Integer> survivors = NODES.stream().filter(node -> node != leader).toList();
+        Kubectl control = federation.control(survivors.getFirst()).in(NAMESPACE);
+        control.run("create", "namespace", NAMESPACE);
+        cleanups.add(() -> control.run("delete", "namespace", NAMESPACE, "--wait=false"));
+        control.apply(POLICY_AND_NAME);
+
+        Path output = folder.resolve("output");
+        Process program = startProgram(output, leader, survivors);
+        eventually(() ->
+                assertThat(output)
+                        .content()
+                        .containsPattern("revision \\d+: .alpha=1, beta=1, gamma=1"));
+        String alpha = provideLoadBalancer("alpha");
+        String beta = provideLoadBalancer("beta");
+        eventually(() -> assertServedBy("beta", beta, NODES));
+
+        cleanups.add(this::awaitRecovery);
+        cutPower("control-" + leader);
+        assertThat(survivors).allSatisfy(node -> assertThat(dig(node)).isNotEmpty());
+        eventually(() ->
+                control.run(
+                        "annotate",
+                        "--overwrite",
+                        "globalname/shop",
+                        "written=without-the-leader"));
+        eventually(() -> assertServedBy("beta", beta, survivors));
+
+        cutPower("beta");
+        eventually(() -> assertServedBy("alpha", alpha, survivors));
+        eventually(() ->
+                assertThat(output)
+                        .content()
+                        .containsPattern("(?s)trying.*(alpha=2, gamma=1|alpha=1, gamma=2)"));
+        eventually(() -> assertThat(readyReplicas("alpha") + readyReplicas("gamma")).isEqualTo(3));
+
+        control.run("delete", "deployment/shop", "--wait=false");
+        assertThat(program.waitFor(Duration.ofMinutes(1))).as("the program ends").isTrue();
+        assertThat(Files.readAllLines(output))
+                .endsWith("removed")
+                .filteredOn(line -> line.startsWith("revision"))
+                .doesNotHaveDuplicates();
+    }
+
+    @AfterEach
+    void restoreTheLab() {
+        assertThat(cleanups.reversed()).allSatisfy(Runnable::run);
+    }
+
+    private int leader() {
+        return Document.parse(federation.portolan("nodes", "-o", "json").success())
+                .items("nodes")
+                .stream()
+                .filter(node -> node.path("role").asText().equals("leader"))
+                .map(node -> Integer.valueOf(node.path("name").asText().replace("control-", "")))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The program connects to the leader first, so the leader's end breaks its watch. */
+    private Process startProgram(Path output, int leader, List<Integer> others) throws IOException {
+        Path data = federation.controlKubeconfig(1).getParent();
+        List<String> command =
+                federation.inside(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        PlaceAndWatch.class.getName(),
+                        Files.writeString(output.resolveSibling("shop.yaml"), WORKLOAD).toString(),
+                        data.resolve("pki/ca.crt").toString(),
+                        data.resolve("admin.token").toString(),
+                        address(leader) + ":8444",
+                        address(others.getFirst()) + ":8444",
+                        address(others.getLast()) + ":8444");
+        Process program =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(output.toFile())
+                        .start();
+        cleanups.add(program::destroyForcibly);
+        return program;
+    }
+
+    /** The lab has no load balancer controller. kube-proxy serves a node address in its place. */
+    private String provideLoadBalancer(String name) {
+        Kubectl member = federation.member(name).in(NAMESPACE);
+        String address =
+                member.field(
+                        "nodes", "{.items[0].status.addresses[?(@.type=='InternalIP')].address}");
+        String status = "status: {loadBalancer: {ingress: [{ip: " + address + "}]}}";
+        eventually(() -> member.run("patch", "service/shop", "--subresource=status", "-p", status));
+        return address;
+    }
+
+    private void assertServedBy(String member, String address, List<Integer> nodes) {
+        assertThat(nodes).allSatisfy(node -> assertThat(dig(node)).isEqualTo(address));
+        assertThat(
+                        run(
+                                "timeout",
+                                "5",
+                                "busybox",
+                                "wget",
+                                "-Y",
+                                "off",
+                                "-qO-",
+                                "http://" + address + ":8088"))
+                .startsWith(member);
+    }
+
+    private void cutPower(String name) {
+        cleanups.add(() -> federation.lab("start", name));
+        federation.lab("stop", name);
+    }
+
+    private void awaitRecovery() {
+        eventually(() ->
+                federation
+                        .control()
+                        .run("wait", "--for=condition=Ready", "memberclusters", "--all"));
+    }
+
+    private int readyReplicas(String member) {
+        return federation
+                .member(member)
+                .in(NAMESPACE)
+                .get("deployment/shop")
+                .at("status", "readyReplicas")
+                .asInt();
+    }
+
+    private String dig(int node) {
+        return run("dig", "+short", "-p", "1053", "@" + address(node), "shop.lab.example");
+    }
+
+    private String run(String... command) {
+        return CommandResult.of(federation.inside(command), "").success();
+    }
+
+    private static String address(int node) {
+        return "172.31.240." + node;
+    }
+}

@@ -1,0 +1,306 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.Federation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+
+/** The MCS API inside members: alpha exports first, beta later, and gamma only imports. */
+@EndToEnd
+class MultiClusterServicesIT {
+    private static final String NAMESPACE = "mcs";
+    private static final String DOOMED = "mcs-doomed";
+    private static final String DOMAIN = ".mcs.svc.clusterset.local.";
+    private static final String ONE_PORT = "ports: [{name: http, port: 42, targetPort: web}]";
+
+    private final List<Kubectl> members;
+    private final Kubectl alpha;
+    private final Kubectl beta;
+    private final Kubectl gamma;
+
+    MultiClusterServicesIT(Federation federation) {
+        members =
+                Federation.MEMBERS.stream()
+                        .map(name -> federation.member(name).in(NAMESPACE))
+                        .toList();
+        alpha = members.get(0);
+        beta = members.get(1);
+        gamma = members.get(2);
+    }
+
+    @BeforeAll
+    void exportEverything() {
+        for (Kubectl member : members) {
+            member.run("create", "namespace", NAMESPACE);
+            eventually(() -> member.get("serviceaccount/default"));
+        }
+        String alike =
+                export("peers", "clusterIP: None, " + ONE_PORT)
+                        + export("local", "internalTrafficPolicy: Local, " + ONE_PORT)
+                        + export("near", "trafficDistribution: PreferClose, " + ONE_PORT)
+                        + export("brief", ONE_PORT);
+        alpha.apply(
+                pod("alpha", 8080)
+                        + alike
+                        + export("union", ONE_PORT)
+                        + export("clash", ONE_PORT)
+                        + export("mixed", ONE_PORT)
+                        + export("alias", "type: ExternalName, externalName: example.org")
+                        + export(
+                                "full",
+                                """
+                                sessionAffinity: ClientIP, trafficDistribution: PreferClose,
+                                  ports: [{name: http, port: 42, appProtocol: http}, {name: udp, port: 42, protocol: UDP}]
+                                """
+                                        .strip()));
+        gamma.apply(pod("gamma", 8080));
+        alpha.run("wait", "--for=condition=Ready", "--timeout=2m", "serviceexport/full");
+        beta.apply(
+                pod("beta", 8081)
+                        + alike
+                        + export(
+                                "union",
+                                "ports: [{name: http, port: 42, targetPort: web}, {name: more,"
+                                        + " port: 142, targetPort: web}]")
+                        + export(
+                                "clash",
+                                "ports: [{name: http, port: 43, targetPort: web}, {name: more,"
+                                        + " port: 142, targetPort: web}]")
+                        + export("mixed", "clusterIP: None, " + ONE_PORT));
+        members.forEach(
+                member -> member.run("wait", "--for=condition=Ready", "--timeout=2m", "pod/web"));
+    }
+
+    @AfterAll
+    void deleteNamespaces() {
+        members.forEach(member ->
+                member.run(
+                        "delete",
+                        "namespace",
+                        NAMESPACE,
+                        DOOMED,
+                        "--ignore-not-found",
+                        "--wait=false"));
+    }
+
+    @Test
+    void anImportHasEveryFieldAndOwnsItsSlices() {
+        eventually(() -> {
+            Document imported = gamma.get("serviceimport/full");
+            String address = gamma.field("service/portolan-import-full", "{.spec.clusterIP}");
+            assertThat(imported.at("spec"))
+                    .isEqualTo(
+                            Document.parse(
+                                            """
+                                            {"type": "ClusterSetIP", "ips": ["%s"], "ipFamilies": ["IPv4"],
+                                             "internalTrafficPolicy": "Cluster", "trafficDistribution": "PreferClose",
+                                             "sessionAffinity": "ClientIP", "sessionAffinityConfig": {"clientIP": {"timeoutSeconds": 10800}},
+                                             "ports": [{"name": "http", "port": 42, "protocol": "TCP", "appProtocol": "http"},
+                                                       {"name": "udp", "port": 42, "protocol": "UDP"}]}
+                                            """
+                                                    .formatted(address))
+                                    .node());
+            assertThat(imported.labels()).containsEntry("tier", "gold");
+            assertThat(imported.text("status", "endpointSliceObjects")).isEqualTo("Present");
+            assertThat(condition(gamma, "serviceimport/full", "Ready")).isEqualTo("True Ready");
+            assertThat(
+                            gamma.field(
+                                    "endpointslice/portolan-import-full.alpha",
+                                    "{.metadata.ownerReferences[0].uid}"))
+                    .isEqualTo(imported.uid());
+            assertThat(lookup("A", "full")).contains(address);
+            assertThat(lookup("SRV", "_http._tcp.full")).contains("42 full.mcs");
+        });
+    }
+
+    @Test
+    void anExtraPortIsAConflictAndReachesOnlyItsExporter() {
+        assertConflict("union", "PortConflict");
+        eventually(() -> assertThat(responders(gamma, "union", 42)).containsOnly("alpha", "beta"));
+        assertThat(responders(gamma, "union", 142)).containsOnly("beta");
+    }
+
+    @Test
+    void theLoserOfAPortGetsNoConnectionOnIt() {
+        assertConflict("clash", "PortConflict");
+        eventually(() -> assertThat(responders(gamma, "clash", 142)).containsOnly("beta"));
+        eventually(() -> assertThat(responders(gamma, "clash", 42)).containsOnly("alpha"));
+    }
+
+    @Test
+    void theOldestExportDecidesTheType() {
+        assertConflict("mixed", "TypeConflict");
+        eventually(() -> assertThat(responders(gamma, "mixed", 42)).containsOnly("alpha"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"local", "near"})
+    void routingFieldsKeepTrafficAtHome(String service) {
+        eventually(() ->
+                assertThat(
+                                beta.field(
+                                        "endpointslice/portolan-import-" + service + ".alpha",
+                                        "{.endpoints[0].conditions.ready}"))
+                        .isEqualTo("true"));
+        assumeTrue(
+                service.equals("local")
+                        || beta.get("nodes").toJson().contains("topology.kubernetes.io/zone"),
+                "needs nodes with zones");
+        eventually(() -> assertThat(responders(beta, service, 42)).containsOnly("beta"));
+    }
+
+    @Test
+    void aHeadlessImportResolvesToThePodsOfAllExporters() {
+        String inAlpha = alpha.field("pod/web", "{.status.podIP}");
+        String inBeta = beta.field("pod/web", "{.status.podIP}");
+        eventually(() -> {
+            assertThat(
+                            gamma.field(
+                                    "serviceimport/peers",
+                                    "{.spec.type} {.spec.ipFamilies[*]} {.spec.ips}"))
+                    .isEqualTo("Headless IPv4");
+            assertThat(lookup("A", "peers")).contains(inAlpha, inBeta);
+            assertThat(lookup("SRV", "peers"))
+                    .contains("8080 web.alpha.peers", "8081 web.beta.peers");
+            assertThat(responders(gamma, "web.beta.peers", 8081)).containsOnly("beta");
+        });
+    }
+
+    @Test
+    void anExternalNameIsNotExported() {
+        eventually(() ->
+                assertThat(condition(alpha, "serviceexport/alias", "Valid"))
+                        .isEqualTo("False InvalidServiceType"));
+        assertThat(importedObjects("alias")).isEmpty();
+    }
+
+    @Test
+    void anImportGoesWithItsLastExport() {
+        eventually(() -> assertThat(responders(gamma, "brief", 42)).containsOnly("alpha", "beta"));
+        alpha.run("delete", "serviceexport/brief");
+        eventually(() -> assertThat(responders(gamma, "brief", 42)).containsOnly("beta"));
+        beta.run("delete", "serviceexport/brief");
+        eventually(() -> assertThat(importedObjects("brief")).isEmpty());
+    }
+
+    @Test
+    void anImportNeverCreatesANamespace() {
+        alpha.run("create", "namespace", DOOMED);
+        gamma.run("create", "namespace", DOOMED);
+        alpha.in(DOOMED).apply(export("first", ONE_PORT));
+        eventually(() -> gamma.in(DOOMED).get("serviceimport/first"));
+
+        gamma.run("delete", "namespace", DOOMED, "--timeout=2m");
+        alpha.in(DOOMED).apply(export("second", ONE_PORT));
+        eventually(() -> alpha.in(DOOMED).get("serviceimport/second"));
+
+        for (Kubectl member : List.of(beta, gamma)) {
+            assertThat(member.run("get", "namespace", DOOMED, "--ignore-not-found")).isEmpty();
+        }
+    }
+
+    @Test
+    void aMemberWithAnOlderDefinitionGetsTheFieldsThatItKnows() {
+        String definition = "crd/serviceimports.multicluster.x-k8s.io";
+        String field =
+                "/spec/versions/1/schema/openAPIV3Schema/properties/status/properties/endpointSliceObjects";
+        String rename = "[{op: move, from: %s, path: %s}]";
+        beta.run(
+                "patch",
+                definition,
+                "--type=json",
+                "-p",
+                rename.formatted(field, field + "Hidden"));
+        try {
+            alpha.apply(export("late", ONE_PORT));
+            eventually(() ->
+                    assertThat(condition(beta, "serviceimport/late", "Ready"))
+                            .isEqualTo("True Ready"));
+            assertThat(beta.field("serviceimport/late", "{.status.endpointSliceObjects}"))
+                    .isEmpty();
+        } finally {
+            beta.run(
+                    "patch",
+                    definition,
+                    "--type=json",
+                    "-p",
+                    rename.formatted(field + "Hidden", field));
+        }
+    }
+
+    private void assertConflict(String service, String reason) {
+        for (Kubectl exporter : List.of(alpha, beta)) {
+            eventually(() ->
+                    assertThat(condition(exporter, "serviceexport/" + service, "Conflict"))
+                            .isEqualTo("True " + reason));
+        }
+    }
+
+    private static String condition(Kubectl member, String object, String type) {
+        return member.field(
+                object,
+                "{range .status.conditions[?(@.type=='" + type + "')]}{.status} {.reason}{end}");
+    }
+
+    private String importedObjects(String service) {
+        return gamma.run(
+                "get",
+                "serviceimports,services,endpointslices",
+                "-l",
+                "multicluster.kubernetes.io/service-name=" + service);
+    }
+
+    private String lookup(String type, String name) {
+        return gamma.exec("pod/web", "nslookup -type=" + type + " " + name + DOMAIN);
+    }
+
+    /** Opens 40 connections by name from a pod, and returns the member that answered each. */
+    private static List<String> responders(Kubectl client, String name, int port) {
+        String url = "http://" + name + DOMAIN + ":" + port + " ";
+        return client.exec("pod/web", "timeout 20 wget -qO- " + url.repeat(40)).lines().toList();
+    }
+
+    private static String export(String name, String serviceSpec) {
+        return """
+        ---
+        apiVersion: v1
+        kind: Service
+        metadata: {name: %1$s}
+        spec: {selector: {app: web}, %2$s}
+        ---
+        apiVersion: multicluster.x-k8s.io/v1beta1
+        kind: ServiceExport
+        metadata: {name: %1$s}
+        spec: {exportedLabels: {tier: gold}}
+        """
+                .formatted(name, serviceSpec);
+    }
+
+    private static String pod(String member, int port) {
+        return """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: web, labels: {app: web}}
+        spec:
+          hostname: web
+          subdomain: peers
+          terminationGracePeriodSeconds: 1
+          containers:
+            - name: httpd
+              image: busybox:1
+              command: [sh, -c, "mkdir /www; echo %1$s >/www/index.html; exec httpd -f -h /www -p %2$d"]
+              ports: [{name: web, containerPort: %2$d}]
+        """
+                .formatted(member, port);
+    }
+}
