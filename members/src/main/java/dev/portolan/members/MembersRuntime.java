@@ -1,5 +1,6 @@
 package dev.portolan.members;
 
+import dev.portolan.members.connect.Debounce;
 import dev.portolan.members.connect.MemberClients;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberDirectory;
@@ -51,7 +52,8 @@ public final class MembersRuntime implements AutoCloseable {
     private final FleetBoard board = new FleetBoard();
     private final Map<ClusterName, MemberSession> sessions = new ConcurrentHashMap<>();
     private final Map<ClusterName, String> unusable = new HashMap<>();
-    private final StoreSignal changes;
+    private final SessionWaker waker = new SessionWaker(sessions, board);
+private final StoreSignal changes;
     private final Reporter reporter;
     private final List<Thread> loops;
 
@@ -70,10 +72,10 @@ public final class MembersRuntime implements AutoCloseable {
         clients = new MemberClients(options.requestTimeout());
         directory = new MemberDirectory(store, clients, options);
         pictures = new PictureSource(store);
-        changes = new StoreSignal(store, List.of(), MembersRuntime::matters);
+        changes = new StoreSignal(store, List.of(), this::matters);
         reporter = new Reporter(store, leadership, board, pictures, federation, options, clock);
-        leadership.onChange(changes::raise);
-        board.onChange(() -> sessions.values().forEach(MemberSession::raiseApply));
+        leadership.onChange(() -> { waker.invalidate(); changes.raise(); });
+board.onChange(waker::viewChanged);
         loops =
                 List.of(
                         Thread.ofVirtual().name("members-changes").start(this::follow),
@@ -96,16 +98,23 @@ public final class MembersRuntime implements AutoCloseable {
         return directory;
     }
 
-    private static boolean matters(WatchEvent event) {
-        return !NOISE.contains(event.object().key().type());
+    private boolean matters(WatchEvent event) {
+        boolean matters = !NOISE.contains(event.object().key().type());
+        if (matters && event.type() == WatchEvent.Type.DELETED) {
+            waker.invalidate(); // any member may keep a claim or a Job until its template goes
+        }
+        return matters;
     }
 
     private void follow() {
+var debounce = new Debounce(Duration.ZERO);
         try {
             while (true) {
                 changes.await(options.resync());
-                pictures.invalidate();
-                refresh();
+                debounce.beforePass();
+pictures.invalidate();
+refresh();
+debounce.afterPass();
             }
         } catch (InterruptedException e) {
             LOG.debug("event=members-stopped");
@@ -117,7 +126,7 @@ public final class MembersRuntime implements AutoCloseable {
             directory.refresh(this::endSession);
             if (leadership.leading().isPresent()) {
                 lead();
-                sessions.values().forEach(MemberSession::raise);
+                waker.storeChanged(pictures.get());
                 reporter.raise();
             } else {
                 stopLeading();

@@ -27,7 +27,7 @@ public final class StoreSignal implements AutoCloseable {
 
     /**
      * @param types empty for everything
-     * @param interesting which changes wake the loop
+     * @param interesting selects the changes that wake the loop; sees every event
      */
     public StoreSignal(
             ResourceStore store, List<ResourceType> types, Predicate<WatchEvent> interesting) {
@@ -77,7 +77,7 @@ public final class StoreSignal implements AutoCloseable {
     private final class Listener implements WatchListener {
         @Override
         public void onEvents(List<WatchEvent> events) {
-            if (events.stream().anyMatch(interesting)) {
+            if (events.stream().filter(interesting).count() > 0) {
                 signal.raise();
             }
         }

@@ -1,5 +1,8 @@
 package dev.portolan.members.observe;
 
+import dev.portolan.members.connect.ChangedKeys;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
 import dev.portolan.members.apply.Copy;
 import dev.portolan.members.apply.Intent;
 import dev.portolan.members.connect.MemberDirectory;
@@ -18,23 +21,41 @@ import java.util.function.UnaryOperator;
 public final class FleetBoard {
     private final ConcurrentSkipListMap<ClusterName, MemberView> views =
             new ConcurrentSkipListMap<>();
-    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-    /** Calls {@code listener} after each change; it must return at once. */
-    public void onChange(Runnable listener) {
+    // The copies of workloads, indexed both ways; guarded by this.
+    private final Map<ClusterName, Map<ResourceKey, Copy>> copiesByMember = new HashMap<>();
+    private final Map<ResourceKey, Map<ClusterName, Copy>> copiesByWorkload = new HashMap<>();
+    private @Nullable Map<ResourceKey, Map<ClusterName, Copy>> copiesSnapshot;
+
+    /** Receives each change of a view, on the thread that made it. Must not block. */
+    public interface Listener {
+        /**
+         * @param changedCopies the workloads whose entry in {@link #copies} has changed
+         */
+        void viewChanged(ClusterName member, Set<ResourceKey> changedCopies);
+    }
+
+    public void onChange(Listener listener) {
         listeners.add(listener);
     }
 
     void update(ClusterName member, UnaryOperator<MemberView> change) {
-        MemberView before = view(member);
-        MemberView after =
-                views.compute(
-                        member,
-                        (name, view) ->
-                                change.apply(view == null ? MemberView.unknown(name) : view));
-        if (!before.equals(after)) {
-            listeners.forEach(Runnable::run);
+        while (true) {
+            MemberView before = views.computeIfAbsent(member, MemberView::unknown);
+            MemberView after = change.apply(before); // can be slow, so it runs outside the lock
+            if (before.equals(after) || replace(before, after)) {
+                return;
+            }
         }
+    }
+
+    private synchronized boolean replace(MemberView before, MemberView after) {
+        boolean replaced = views.replace(before.member(), before, after);
+        if (replaced) {
+            publish(before.member());
+        }
+        return replaced;
     }
 
     /** What is not as it should be in a member, and why. */
@@ -53,9 +74,9 @@ public final class FleetBoard {
     }
 
     /** Forgets a member that has left the federation. */
-    public void remove(ClusterName member) {
+    public synchronized void remove(ClusterName member) {
         views.remove(member);
-        listeners.forEach(Runnable::run);
+        publish(member);
     }
 
     public MemberView view(ClusterName member) {
@@ -66,18 +87,40 @@ public final class FleetBoard {
         return new TreeMap<>(views);
     }
 
-    /** Workloads' copies in the members that answer. */
-    public Map<ResourceKey, Map<ClusterName, Copy>> copies() {
-        Map<ResourceKey, Map<ClusterName, Copy>> copies = new HashMap<>();
-        all().forEach((member, view) -> {
-            if (view.isReady()) {
-                view.workloads()
-                        .forEach((key, report) -> {
-                            if (Intent.isWorkload(key.type())) {
-                                copies.computeIfAbsent(key, _ -> new HashMap<>())
-                                        .put(member, report.copy());
-                            }
-                        });
+    /**
+     * Returns the copies of workloads in the Ready members, as an immutable snapshot. It is at
+     * least as new as any view that was read before.
+     */
+    public synchronized Map<ResourceKey, Map<ClusterName, Copy>> copies() {
+        if (copiesSnapshot == null) {
+            copiesSnapshot = Map.copyOf(copiesByWorkload);
+        }
+        return copiesSnapshot;
+    }
+
+    private void publish(ClusterName member) {
+        Set<ResourceKey> changedCopies = reindex(member);
+        listeners.forEach(listener -> listener.viewChanged(member, changedCopies));
+    }
+
+    private Set<ResourceKey> reindex(ClusterName member) {
+        Map<ResourceKey, Copy> current = copiesIn(view(member));
+        Set<ResourceKey> changed = ChangedKeys.between(copiesByMember.getOrDefault(member, Map.of()), current);
+        copiesByMember.compute(member, (_, _) -> current.isEmpty() ? null : current);
+        for (ResourceKey key : changed) {
+            var copies = new HashMap<>(copiesByWorkload.getOrDefault(key, Map.of()));
+            copies.compute(member, (_, _) -> current.get(key));
+            copiesByWorkload.compute(key, (_, _) -> copies.isEmpty() ? null : Map.copyOf(copies));
+            copiesSnapshot = null;
+        }
+        return changed;
+    }
+
+    private static Map<ResourceKey, Copy> copiesIn(MemberView view) {
+        Map<ResourceKey, Copy> copies = new HashMap<>();
+        view.workloads().forEach((key, report) -> {
+            if (view.isReady() && Intent.isWorkload(key.type())) {
+                copies.put(key, report.copy());
             }
         });
         return copies;

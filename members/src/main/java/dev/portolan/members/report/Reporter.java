@@ -1,5 +1,7 @@
 package dev.portolan.members.report;
 
+import java.util.stream.Gatherers;
+import dev.portolan.members.connect.Debounce;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.connect.Signal;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 
 /**
  * The only writer of what members report: looks at the board and the store whenever one of them
@@ -30,7 +33,10 @@ public final class Reporter {
     /** Changes that come together are written together. */
     private static final Duration GATHER = Duration.ofMillis(20);
 
-    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
+    /** Transactions that share one log entry, and so one fsync and one round of replication. */
+private static final int BATCH_SIZE = 32;
+
+private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
 
     private final ResourceStore store;
     private final Leadership leadership;
@@ -40,6 +46,7 @@ public final class Reporter {
     private final Duration resync;
     private final InstantSource clock;
     private final Signal signal = new Signal();
+private final Debounce debounce = new Debounce(GATHER);
 
     public Reporter(
             ResourceStore store,
@@ -56,7 +63,7 @@ public final class Reporter {
         this.planner = new ReportPlanner(federation, options);
         this.resync = options.resync();
         this.clock = clock;
-        board.onChange(signal::raise);
+        board.onChange((_, _) -> signal.raise());
     }
 
     /** The store has changed. */
@@ -69,7 +76,7 @@ public final class Reporter {
         try {
             while (true) {
                 signal.await(resync);
-                Thread.sleep(GATHER);
+                debounce.beforePass();
                 if (leadership.leading().isPresent() && !pass()) {
                     Thread.sleep(PAUSE_AFTER_FAILURE);
                     signal.raise();
@@ -85,9 +92,12 @@ public final class Reporter {
         try {
             List<List<Write>> transactions =
                     planner.plan(pictures.get(), board.all(), clock.instant());
+            debounce.afterPass();
             if (!writeAll(transactions, store::write)) {
-                pictures.invalidate();
                 signal.raise();
+            }
+            if (!transactions.isEmpty()) {
+                pictures.invalidate();
             }
             return true;
         } catch (StoreException e) {
@@ -101,26 +111,43 @@ public final class Reporter {
     }
 
     /**
-     * Writes one after the other, and ends with a member's that meets a conflict: were placements
-     * written after it, what their pods use would be free on the member still, and be given away
-     * twice.
+     * Writes in order and in batches. A conflict on a MemberCluster ends the pass: if placements
+     * were written after it, the capacity that their pods use would still look free.
      *
      * @return whether all of it is written
      */
     static boolean writeAll(
             List<List<Write>> transactions, Function<List<Write>, WriteOutcome> store) {
         boolean all = true;
-        for (List<Write> transaction : transactions) {
-            WriteOutcome outcome = store.apply(transaction);
-            if (!(outcome instanceof WriteOutcome.Written)) {
-                LOG.debug("event=report-conflict outcome=\"{}\"", outcome);
-                all = false;
-                if (transaction.stream().anyMatch(Reporter::isOfMember)) {
-                    return false;
+        for (var batch : transactions.stream().gather(Gatherers.windowFixed(BATCH_SIZE)).toList()) {
+            if (batch.size() > 1 && writeTogether(batch, store)) {
+                continue;
+            }
+            for (List<Write> transaction : batch) {
+                WriteOutcome outcome = store.apply(transaction);
+                if (!(outcome instanceof WriteOutcome.Written)) {
+                    LOG.debug("event=report-conflict outcome=\"{}\"", outcome);
+                    all = false;
+                    if (transaction.stream().anyMatch(Reporter::isOfMember)) {
+                        return false;
+                    }
                 }
             }
         }
         return all;
+    }
+
+    /** Returns false if nothing was written, so that the transactions must go one by one. */
+    private static boolean writeTogether(List<List<Write>> batch, Function<List<Write>, WriteOutcome> store) {
+        List<Write> writes = batch.stream().flatMap(List::stream).toList();
+        try {
+            return writes.stream().map(Write::key).distinct().count() == writes.size() && store.apply(writes) instanceof WriteOutcome.Written;
+        } catch (StoreException e) {
+            if (e.reason() == StoreException.Reason.TOO_LARGE) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private static boolean isOfMember(Write write) {

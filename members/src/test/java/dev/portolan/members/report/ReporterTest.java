@@ -1,5 +1,8 @@
 package dev.portolan.members.report;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.portolan.model.resource.StoreException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.Namespace;
@@ -27,6 +30,22 @@ class ReporterTest {
     @Test
     void anyOtherConflictHoldsNobodyUp() {
         assertThat(writtenWhile(SERVICE)).containsExactly(MEMBER, PLACEMENT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1", "1, 3"})
+    void transactionsShareALogEntryUnlessItIsTooLarge(int largest, int entries) {
+        List<List<Write>> log = new ArrayList<>();
+
+        Reporter.writeAll(List.of(List.of(SERVICE), List.of(MEMBER), List.of(PLACEMENT)), writes -> {
+            if (writes.size() > largest) {
+                throw new StoreException(StoreException.Reason.TOO_LARGE, "too large");
+            }
+            log.add(writes);
+            return new WriteOutcome.Written(Revision.ZERO, List.of());
+        });
+
+        assertThat(log).hasSize(entries).flatMap(entry -> entry).containsExactly(SERVICE, MEMBER, PLACEMENT);
     }
 
     private static List<Write> writtenWhile(Write conflicting) {

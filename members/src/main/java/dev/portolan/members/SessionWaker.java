@@ -1,0 +1,52 @@
+package dev.portolan.members;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.portolan.model.cluster.ClusterName;
+import java.util.function.Consumer;
+import dev.portolan.members.report.FederationPicture;
+import dev.portolan.members.observe.FleetBoard;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import dev.portolan.model.resource.ResourceKey;
+import java.util.Set;
+/** Wakes the sessions that a change of the store or of a member's view concerns. Thread-safe. */
+final class SessionWaker {
+    private final Map<ClusterName, MemberSession> sessions;
+    private final FleetBoard board;
+    private final AtomicBoolean wakeAll = new AtomicBoolean();
+    private volatile @Nullable FederationPicture last;
+
+    /**
+     * @param sessions a live view of the running sessions
+     */
+    SessionWaker(Map<ClusterName, MemberSession> sessions, FleetBoard board) {
+        this.sessions = sessions;
+        this.board = board;
+    }
+
+    /** Makes the next {@link #storeChanged} wake every session. */
+    void invalidate() {
+        wakeAll.set(true);
+    }
+
+    /** Called by one thread, with each new state of the store. */
+    void storeChanged(FederationPicture picture) {
+        FederationPicture before = last;
+        last = picture;
+        wake(wakeAll.getAndSet(false) || before == null ? sessions.keySet() : AffectedMembers.between(before, picture, board.all()), MemberSession::raise);
+    }
+
+    /** Wakes the member's own applier, and those that may be waiting for its replicas. */
+    void viewChanged(ClusterName member, Set<ResourceKey> changedCopies) {
+        wake(Set.of(member), MemberSession::raiseApply);
+        FederationPicture picture = last;
+        if (picture != null && !changedCopies.isEmpty()) {
+            wake(AffectedMembers.involvedWith(changedCopies, picture.intents(), board.all()), MemberSession::raiseApply);
+        }
+    }
+
+    private void wake(Set<ClusterName> members, Consumer<MemberSession> signal) {
+        members.stream().map(sessions::get).filter(Objects::nonNull).forEach(signal);
+    }
+}
