@@ -4,6 +4,8 @@ import dev.portolan.benchmarks.api.ApiArea;
 import dev.portolan.benchmarks.control.ControlArea;
 import dev.portolan.benchmarks.control.TakeoverArea;
 import dev.portolan.benchmarks.dns.DnsArea;
+import dev.portolan.benchmarks.members.IdleMembersArea;
+import dev.portolan.benchmarks.members.LostMemberArea;
 import dev.portolan.benchmarks.members.MembersArea;
 import dev.portolan.benchmarks.placement.PlacementArea;
 import dev.portolan.benchmarks.volumes.VolumesArea;
@@ -40,6 +42,8 @@ public final class Bench implements Callable<Integer> {
                     new TakeoverArea(),
                     new ApiArea(),
                     new MembersArea(),
+                    new LostMemberArea(),
+                    new IdleMembersArea(),
                     new VolumesArea());
 
     @Spec private CommandSpec spec;

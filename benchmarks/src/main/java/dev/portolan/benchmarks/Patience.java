@@ -14,6 +14,12 @@ public final class Patience {
      * @throws IllegalStateException when it is not there in time
      */
     public static <T> T until(Duration patience, String what, Supplier<Optional<T>> question) {
+        return until(patience, PAUSE, what, question);
+    }
+
+    /** Waits likewise, with a given pause between attempts that are expensive. */
+    public static <T> T until(
+            Duration patience, Duration pause, String what, Supplier<Optional<T>> question) {
         long end = System.nanoTime() + patience.toNanos();
         while (System.nanoTime() < end) {
             Optional<T> answer = question.get();
@@ -21,7 +27,7 @@ public final class Patience {
                 return answer.get();
             }
             try {
-                Thread.sleep(PAUSE);
+                Thread.sleep(pause);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IllegalStateException("interrupted while waiting for " + what, e);

@@ -1,18 +1,20 @@
 package dev.portolan.members;
 
-import dev.portolan.members.connect.ChangedKeys;
-import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Condition;
-import dev.portolan.members.report.FederationPicture;
-import java.util.HashSet;
 import dev.portolan.members.apply.Intent;
 import dev.portolan.members.apply.Intents;
+import dev.portolan.members.connect.ChangedKeys;
+import dev.portolan.members.observe.MemberView;
+import dev.portolan.members.report.FederationPicture;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.ResourceKey;
+
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import dev.portolan.model.cluster.MemberCluster;
-import dev.portolan.members.observe.MemberView;
-import dev.portolan.model.resource.ResourceKey;
 import java.util.Set;
+
 /**
  * Decides whose sessions a change concerns, so that the others stay asleep. Pure. A new input of a
  * session must be compared here; otherwise it takes effect only at the next resync.
@@ -21,11 +23,13 @@ final class AffectedMembers {
     private AffectedMembers() {}
 
     /** Returns the members whose inputs differ between two states of the store. */
-    static Set<ClusterName> between(FederationPicture before, FederationPicture after, Map<ClusterName, MemberView> views) {
+    static Set<ClusterName> between(
+            FederationPicture before, FederationPicture after, Map<ClusterName, MemberView> views) {
         if (concernsAll(before, after)) {
             return after.members().keySet();
         }
-        Set<ResourceKey> changed = ChangedKeys.between(before.intents().byKey(), after.intents().byKey());
+        Set<ResourceKey> changed =
+                ChangedKeys.between(before.intents().byKey(), after.intents().byKey());
         Set<ClusterName> affected = involvedWith(changed, after.intents(), views);
         affected.addAll(involvedWith(changed, before.intents(), Map.of()));
         affected.addAll(ChangedKeys.between(before.members(), after.members()));
@@ -33,7 +37,8 @@ final class AffectedMembers {
     }
 
     /** Returns the members that have, or should have, one of the objects. */
-    static Set<ClusterName> involvedWith(Set<ResourceKey> objects, Intents intents, Map<ClusterName, MemberView> views) {
+    static Set<ClusterName> involvedWith(
+            Set<ResourceKey> objects, Intents intents, Map<ClusterName, MemberView> views) {
         Set<ClusterName> involved = new HashSet<>();
         for (ResourceKey key : objects) {
             Intent intent = intents.byKey().get(key);
@@ -42,7 +47,8 @@ final class AffectedMembers {
             }
         }
         views.forEach((member, view) -> {
-            if (!involved.contains(member) && objects.stream().anyMatch(view.workloads()::containsKey)) {
+            if (!involved.contains(member)
+                    && objects.stream().anyMatch(view.workloads()::containsKey)) {
                 involved.add(member);
             }
         });
@@ -58,9 +64,13 @@ final class AffectedMembers {
                 || !peerStates(before).equals(peerStates(after));
     }
 
-    private record PeerState(ClusterName name, MemberCluster.Spec spec, List<Condition> conditions) {}
+    private record PeerState(
+            ClusterName name, MemberCluster.Spec spec, List<Condition> conditions) {}
 
     private static List<PeerState> peerStates(FederationPicture picture) {
-        return picture.members().values().stream().map(FederationPicture.Member::cluster).map(one -> new PeerState(one.name(), one.spec(), one.status().conditions())).toList();
+        return picture.members().values().stream()
+                .map(FederationPicture.Member::cluster)
+                .map(one -> new PeerState(one.name(), one.spec(), one.status().conditions()))
+                .toList();
     }
 }

@@ -53,7 +53,7 @@ public final class MembersRuntime implements AutoCloseable {
     private final Map<ClusterName, MemberSession> sessions = new ConcurrentHashMap<>();
     private final Map<ClusterName, String> unusable = new HashMap<>();
     private final SessionWaker waker = new SessionWaker(sessions, board);
-private final StoreSignal changes;
+    private final StoreSignal changes;
     private final Reporter reporter;
     private final List<Thread> loops;
 
@@ -74,8 +74,11 @@ private final StoreSignal changes;
         pictures = new PictureSource(store);
         changes = new StoreSignal(store, List.of(), this::matters);
         reporter = new Reporter(store, leadership, board, pictures, federation, options, clock);
-        leadership.onChange(() -> { waker.invalidate(); changes.raise(); });
-board.onChange(waker::viewChanged);
+        leadership.onChange(() -> {
+            waker.invalidate();
+            changes.raise();
+        });
+        board.onChange(waker::viewChanged);
         loops =
                 List.of(
                         Thread.ofVirtual().name("members-changes").start(this::follow),
@@ -107,14 +110,14 @@ board.onChange(waker::viewChanged);
     }
 
     private void follow() {
-var debounce = new Debounce(Duration.ZERO);
+        var debounce = new Debounce(Duration.ZERO);
         try {
             while (true) {
                 changes.await(options.resync());
                 debounce.beforePass();
-pictures.invalidate();
-refresh();
-debounce.afterPass();
+                pictures.invalidate();
+                refresh();
+                debounce.afterPass();
             }
         } catch (InterruptedException e) {
             LOG.debug("event=members-stopped");

@@ -1,15 +1,18 @@
 package dev.portolan.members;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.portolan.model.cluster.ClusterName;
-import java.util.function.Consumer;
-import dev.portolan.members.report.FederationPicture;
 import dev.portolan.members.observe.FleetBoard;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import dev.portolan.members.report.FederationPicture;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.ResourceKey;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
 /** Wakes the sessions that a change of the store or of a member's view concerns. Thread-safe. */
 final class SessionWaker {
     private final Map<ClusterName, MemberSession> sessions;
@@ -34,7 +37,11 @@ final class SessionWaker {
     void storeChanged(FederationPicture picture) {
         FederationPicture before = last;
         last = picture;
-        wake(wakeAll.getAndSet(false) || before == null ? sessions.keySet() : AffectedMembers.between(before, picture, board.all()), MemberSession::raise);
+        wake(
+                wakeAll.getAndSet(false) || before == null
+                        ? sessions.keySet()
+                        : AffectedMembers.between(before, picture, board.all()),
+                MemberSession::raise);
     }
 
     /** Wakes the member's own applier, and those that may be waiting for its replicas. */
@@ -42,7 +49,9 @@ final class SessionWaker {
         wake(Set.of(member), MemberSession::raiseApply);
         FederationPicture picture = last;
         if (picture != null && !changedCopies.isEmpty()) {
-            wake(AffectedMembers.involvedWith(changedCopies, picture.intents(), board.all()), MemberSession::raiseApply);
+            wake(
+                    AffectedMembers.involvedWith(changedCopies, picture.intents(), board.all()),
+                    MemberSession::raiseApply);
         }
     }
 

@@ -1,23 +1,27 @@
 package dev.portolan.members;
 
-import org.junit.jupiter.api.BeforeEach;
-import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.resource.Document;
-import dev.portolan.members.report.FederationPicture;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.portolan.members.apply.Intent;
 import dev.portolan.members.apply.Intents;
-import java.util.List;
-import java.util.Map;
+import dev.portolan.members.report.FederationPicture;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
-import java.util.Set;
 import dev.portolan.model.resource.StoredObject;
+
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class AffectedMembersTest {
     private static final String SPEC = "'spec': {'endpoint': 'https://x:1'}";
 
@@ -36,25 +40,37 @@ class AffectedMembersTest {
 
     @Test
     void anInventoryWakesOnlyItsMember() {
-        assertThat(wokenBy(() -> member("c", SPEC + ", 'status': {'kubernetesVersion': 'v1.34.1'}"))).containsOnly("c");
+        assertThat(
+                        wokenBy(() ->
+                                member("c", SPEC + ", 'status': {'kubernetesVersion': 'v1.34.1'}")))
+                .containsOnly("c");
     }
 
     @Test
     void aConditionOrANewMemberWakesAll() {
-        assertThat(wokenBy(() -> member("c", SPEC + ", 'status': {'conditions': [{'type': 'Ready'}]}"))).hasSize(3);
+        assertThat(
+                        wokenBy(() ->
+                                member(
+                                        "c",
+                                        SPEC + ", 'status': {'conditions': [{'type': 'Ready'}]}")))
+                .hasSize(3);
         assertThat(wokenBy(() -> member("d", SPEC))).hasSize(4);
     }
 
     private List<String> wokenBy(Runnable change) {
         FederationPicture before = picture();
         change.run();
-        return AffectedMembers.between(before, picture(), Map.of()).stream().map(ClusterName::value).toList();
+        return AffectedMembers.between(before, picture(), Map.of()).stream()
+                .map(ClusterName::value)
+                .toList();
     }
 
     private void member(String name, String fields) {
         Document content = Objects.json("{'metadata': {'name': '" + name + "'}, " + fields + "}");
         MemberCluster member = MemberCluster.read(content);
-        var stored = new StoredObject(MemberCluster.key(member.name()), Revision.ZERO, Revision.ZERO, content);
+        var stored =
+                new StoredObject(
+                        MemberCluster.key(member.name()), Revision.ZERO, Revision.ZERO, content);
         members.put(member.name(), new FederationPicture.Member(stored, member));
     }
 
@@ -62,6 +78,16 @@ class AffectedMembersTest {
         var key = new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
         var template = new StoredObject(key, Revision.ZERO, Revision.ZERO, Document.empty());
         var intents = new Intents(Map.of(key, new Intent(template, 1, shares)), _ -> true);
-        return new FederationPicture(new TreeMap<>(members), Map.of(), intents, List.of(), Map.of(), List.of(), List.of(), List.of(), Set.of(), List.of());
+        return new FederationPicture(
+                new TreeMap<>(members),
+                Map.of(),
+                intents,
+                List.of(),
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                Set.of(),
+                List.of());
     }
 }

@@ -52,7 +52,7 @@ final class AppliedWorkloads {
         }
     }
 
-    private static Document deployment(String name) {
+    static Document deployment(String name) {
         return Document.parse(
                 """
                 {"apiVersion": "apps/v1", "kind": "Deployment",

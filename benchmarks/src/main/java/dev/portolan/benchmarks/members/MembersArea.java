@@ -50,6 +50,8 @@ public final class MembersArea implements Area {
                             joined.quantile(0.50),
                             JOINED_P50));
         }
+        rows.addAll(new LostMemberArea().run(quick));
+        rows.addAll(new IdleMembersArea().run(quick));
         return rows;
     }
 

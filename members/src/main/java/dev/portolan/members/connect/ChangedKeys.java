@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+
 /** Compares two versions of a map. */
 public final class ChangedKeys {
     private ChangedKeys() {}

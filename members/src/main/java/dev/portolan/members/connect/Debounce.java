@@ -1,6 +1,7 @@
 package dev.portolan.members.connect;
 
 import java.time.Duration;
+
 /**
  * The pause between a loop's waking and its pass, in which further changes gather. Under sustained
  * load the pause is as long as the previous pass, so the loop handles larger batches instead of
@@ -19,7 +20,8 @@ public final class Debounce {
 
     /** Sleeps until the next pass may start. */
     public void beforePass() throws InterruptedException {
-        Thread.sleep(Duration.ofNanos(Math.max(shortest.toNanos(), notBeforeNanos - System.nanoTime())));
+        Thread.sleep(
+                Duration.ofNanos(Math.max(shortest.toNanos(), notBeforeNanos - System.nanoTime())));
         passStartNanos = System.nanoTime();
     }
 

@@ -1,17 +1,18 @@
 package dev.portolan.members.observe;
 
-import dev.portolan.members.connect.ChangedKeys;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
 import dev.portolan.members.apply.Copy;
 import dev.portolan.members.apply.Intent;
+import dev.portolan.members.connect.ChangedKeys;
 import dev.portolan.members.connect.MemberDirectory;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.ResourceKey;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -105,7 +106,8 @@ public final class FleetBoard {
 
     private Set<ResourceKey> reindex(ClusterName member) {
         Map<ResourceKey, Copy> current = copiesIn(view(member));
-        Set<ResourceKey> changed = ChangedKeys.between(copiesByMember.getOrDefault(member, Map.of()), current);
+        Set<ResourceKey> changed =
+                ChangedKeys.between(copiesByMember.getOrDefault(member, Map.of()), current);
         copiesByMember.compute(member, (_, _) -> current.isEmpty() ? null : current);
         for (ResourceKey key : changed) {
             var copies = new HashMap<>(copiesByWorkload.getOrDefault(key, Map.of()));
@@ -118,11 +120,12 @@ public final class FleetBoard {
 
     private static Map<ResourceKey, Copy> copiesIn(MemberView view) {
         Map<ResourceKey, Copy> copies = new HashMap<>();
-        view.workloads().forEach((key, report) -> {
-            if (view.isReady() && Intent.isWorkload(key.type())) {
-                copies.put(key, report.copy());
-            }
-        });
+        view.workloads()
+                .forEach((key, report) -> {
+                    if (view.isReady() && Intent.isWorkload(key.type())) {
+                        copies.put(key, report.copy());
+                    }
+                });
         return copies;
     }
 }

@@ -1,9 +1,8 @@
 package dev.portolan.members.report;
 
-import java.util.stream.Gatherers;
-import dev.portolan.members.connect.Debounce;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.connect.Debounce;
 import dev.portolan.members.connect.Signal;
 import dev.portolan.members.observe.FleetBoard;
 import dev.portolan.model.control.Leadership;
@@ -34,9 +33,9 @@ public final class Reporter {
     private static final Duration GATHER = Duration.ofMillis(20);
 
     /** Transactions that share one log entry, and so one fsync and one round of replication. */
-private static final int BATCH_SIZE = 32;
+    private static final int BATCH_SIZE = 32;
 
-private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
+    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
 
     private final ResourceStore store;
     private final Leadership leadership;
@@ -46,7 +45,7 @@ private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
     private final Duration resync;
     private final InstantSource clock;
     private final Signal signal = new Signal();
-private final Debounce debounce = new Debounce(GATHER);
+    private final Debounce debounce = new Debounce(GATHER);
 
     public Reporter(
             ResourceStore store,
@@ -138,10 +137,12 @@ private final Debounce debounce = new Debounce(GATHER);
     }
 
     /** Returns false if nothing was written, so that the transactions must go one by one. */
-    private static boolean writeTogether(List<List<Write>> batch, Function<List<Write>, WriteOutcome> store) {
+    private static boolean writeTogether(
+            List<List<Write>> batch, Function<List<Write>, WriteOutcome> store) {
         List<Write> writes = batch.stream().flatMap(List::stream).toList();
         try {
-            return writes.stream().map(Write::key).distinct().count() == writes.size() && store.apply(writes) instanceof WriteOutcome.Written;
+            return writes.stream().map(Write::key).distinct().count() == writes.size()
+                    && store.apply(writes) instanceof WriteOutcome.Written;
         } catch (StoreException e) {
             if (e.reason() == StoreException.Reason.TOO_LARGE) {
                 return false;

@@ -1,21 +1,26 @@
 package dev.portolan.members.observe;
 
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import dev.portolan.model.cluster.ClusterName;
-import java.util.List;
-import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.portolan.members.connect.MemberDirectory;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
-import java.util.Set;
+
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
 class FleetBoardTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");
-    private static final ResourceKey WEB = new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
+    private static final ResourceKey WEB =
+            new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.of("shop"), "web");
 
     private final FleetBoard board = new FleetBoard();
 

@@ -1,18 +1,18 @@
 package dev.portolan.members.report;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.portolan.model.resource.StoreException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoreException;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -37,15 +37,20 @@ class ReporterTest {
     void transactionsShareALogEntryUnlessItIsTooLarge(int largest, int entries) {
         List<List<Write>> log = new ArrayList<>();
 
-        Reporter.writeAll(List.of(List.of(SERVICE), List.of(MEMBER), List.of(PLACEMENT)), writes -> {
-            if (writes.size() > largest) {
-                throw new StoreException(StoreException.Reason.TOO_LARGE, "too large");
-            }
-            log.add(writes);
-            return new WriteOutcome.Written(Revision.ZERO, List.of());
-        });
+        Reporter.writeAll(
+                List.of(List.of(SERVICE), List.of(MEMBER), List.of(PLACEMENT)),
+                writes -> {
+                    if (writes.size() > largest) {
+                        throw new StoreException(StoreException.Reason.TOO_LARGE, "too large");
+                    }
+                    log.add(writes);
+                    return new WriteOutcome.Written(Revision.ZERO, List.of());
+                });
 
-        assertThat(log).hasSize(entries).flatMap(entry -> entry).containsExactly(SERVICE, MEMBER, PLACEMENT);
+        assertThat(log)
+                .hasSize(entries)
+                .flatMap(entry -> entry)
+                .containsExactly(SERVICE, MEMBER, PLACEMENT);
     }
 
     private static List<Write> writtenWhile(Write conflicting) {

@@ -152,7 +152,9 @@ public record MemberService(Namespace namespace, Spec spec) {
      * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
      */
     public static MemberService read(Document document) {
-        return document.as(MemberService.class, stored -> new MemberService(stored.namespace(), stored.read(Spec.class, "spec")));
+        return document.as(
+                MemberService.class,
+                stored -> new MemberService(stored.namespace(), stored.read(Spec.class, "spec")));
     }
 
     public static ResourceKey key(Namespace namespace, String service, ClusterName cluster) {

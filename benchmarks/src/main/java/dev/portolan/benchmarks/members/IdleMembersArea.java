@@ -1,0 +1,52 @@
+package dev.portolan.benchmarks.members;
+
+import dev.portolan.benchmarks.Area;
+import dev.portolan.benchmarks.Row;
+import dev.portolan.benchmarks.ScratchFolder;
+
+import java.time.Duration;
+import java.util.List;
+
+/** {@code portolan bench members-idle}: the daemon's cost for members in which nothing changes. */
+public final class IdleMembersArea implements Area {
+    private static final double GOAL_CORE_PERCENT = 30;
+    private static final double GOAL_MEBIBYTES = 2_048;
+
+    @Override
+    public String name() {
+        return "members-idle";
+    }
+
+    @Override
+    public List<Row> run(boolean quick) throws Exception {
+        int count = quick ? 50 : 500;
+        // A minute covers the longest period of the daemon's loops, that of API discovery.
+        Duration window = Duration.ofSeconds(quick ? 15 : 60);
+        try (var folder = ScratchFolder.create("portolan-bench-idle");
+                var members = new SimulatedMembers(count, folder.path());
+                var daemon = DaemonProcess.start(folder.path())) {
+            members.join(daemon);
+            Thread.sleep(window.dividedBy(3));
+            Duration before = daemon.process().cpuTime();
+            Thread.sleep(window);
+            double percent =
+                    100.0 * daemon.process().cpuTime().minus(before).toMillis() / window.toMillis();
+            if (!members.areHealthy(daemon)) {
+                throw new IllegalStateException("a member became unhealthy during the measurement");
+            }
+            String what =
+                    count + " idle simulated members (heartbeats, no latency reports), daemon's ";
+            return List.of(
+                    Row.of(
+                            what + "CPU",
+                            percent,
+                            "% of a core",
+                            new Row.Goal.AtMost(GOAL_CORE_PERCENT)),
+                    Row.of(
+                            what + "resident memory",
+                            daemon.residentMebibytes(),
+                            "MiB",
+                            new Row.Goal.AtMost(GOAL_MEBIBYTES)));
+        }
+    }
+}

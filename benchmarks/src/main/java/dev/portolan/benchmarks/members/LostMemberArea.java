@@ -1,0 +1,134 @@
+package dev.portolan.benchmarks.members;
+
+import dev.portolan.benchmarks.Area;
+import dev.portolan.benchmarks.Patience;
+import dev.portolan.benchmarks.Row;
+import dev.portolan.benchmarks.ScratchFolder;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.simulator.SimulatedCluster;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * {@code portolan bench members-lost}: the time from the declared loss of a member until the other
+ * members have all of its Deployments. Every workload is on the lost member and has to move.
+ */
+public final class LostMemberArea implements Area {
+    private static final int MEMBERS = 10;
+    private static final double GOAL_SECONDS = 20;
+    private static final Duration LIMIT = Duration.ofMinutes(4);
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    private static final String POLICY =
+            """
+            {"apiVersion": "portolan.dev/v1alpha1", "kind": "PlacementPolicy", "metadata": {"name": "all"},
+             "spec": {"resourceSelectors": [{"apiVersion": "apps/v1", "kind": "Deployment"}],
+                      "replicas": {"mode": "Divide"},
+                      "tolerations": [{"key": "portolan.dev/unreachable", "operator": "Exists",
+                                       "effect": "NoExecute", "tolerationSeconds": 0}]}}
+            """;
+
+    @Override
+    public String name() {
+        return "members-lost";
+    }
+
+    @Override
+    public List<Row> run(boolean quick) throws Exception {
+        int workloads = quick ? 200 : 1_000;
+        try (var folder = ScratchFolder.create("portolan-bench-lost");
+                var members = new SimulatedMembers(MEMBERS, folder.path());
+                var daemon = DaemonProcess.start(folder.path())) {
+            members.join(daemon);
+            SimulatedCluster victim = members.all().getFirst();
+            List<SimulatedCluster> others = members.all().subList(1, MEMBERS);
+            setTaints(daemon, others, "[{\"key\": \"bench\", \"effect\": \"NoSchedule\"}]");
+            for (int i = 0; i < workloads; i++) {
+                daemon.create(
+                        "/apis/apps/v1/namespaces/default/deployments",
+                        AppliedWorkloads.deployment("web-" + i).toJson());
+            }
+            daemon.create(
+                    "/apis/portolan.dev/v1alpha1/namespaces/default/placementpolicies", POLICY);
+            awaitDeployments(List.of(victim), workloads);
+            setTaints(daemon, others, "[]");
+
+            victim.kill();
+            Instant declared = awaitLoss(daemon, victim, others);
+            awaitDeployments(others, workloads);
+            double seconds = Duration.between(declared, Instant.now()).toMillis() / 1e3;
+            String what =
+                    "1 of %d simulated members lost, until its %d workloads are applied elsewhere"
+                            .formatted(MEMBERS, workloads);
+            return List.of(Row.of(what, seconds, "s", new Row.Goal.AtMost(GOAL_SECONDS)));
+        }
+    }
+
+    private static void setTaints(
+            DaemonProcess daemon, List<SimulatedCluster> members, String taints) {
+        for (SimulatedCluster member : members) {
+            ControlClient.require(
+                    daemon.api()
+                            .send(
+                                    "PATCH",
+                                    path(member),
+                                    "application/merge-patch+json",
+                                    "{\"spec\": {\"taints\": " + taints + "}}"),
+                    "taint " + member.name());
+        }
+    }
+
+    private static Instant awaitLoss(
+            DaemonProcess daemon, SimulatedCluster victim, List<SimulatedCluster> others) {
+        return Patience.until(
+                LIMIT,
+                POLL,
+                "the loss of " + victim.name(),
+                () -> {
+                    long moved = deployments(others);
+                    Optional<Instant> lost =
+                            daemon.api()
+                                    .find(path(victim))
+                                    .map(MemberCluster::read)
+                                    .flatMap(MemberCluster::lostSince);
+                    if (lost.isEmpty() && moved > 0) {
+                        throw new IllegalStateException(
+                                moved + " workloads moved before the loss was declared");
+                    }
+                    return lost;
+                });
+    }
+
+    private static void awaitDeployments(List<SimulatedCluster> members, int count) {
+        Patience.until(
+                LIMIT,
+                POLL,
+                "the last Deployment",
+                () -> Optional.of(deployments(members)).filter(found -> found == count));
+    }
+
+    private static long deployments(List<SimulatedCluster> members) {
+        return members.stream()
+                .flatMap(member ->
+                        member
+                                .store()
+                                .list(ResourceType.DEPLOYMENTS, Namespace.NONE, ReadLevel.LOCAL)
+                                .items()
+                                .stream())
+                .map(StoredObject::key)
+                .distinct()
+                .count();
+    }
+
+    private static String path(SimulatedCluster member) {
+        return SimulatedMembers.MEMBER_CLUSTERS + "/" + member.name();
+    }
+}

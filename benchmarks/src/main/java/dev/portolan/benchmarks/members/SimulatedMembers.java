@@ -1,0 +1,149 @@
+package dev.portolan.benchmarks.members;
+
+import dev.portolan.benchmarks.Patience;
+import dev.portolan.members.agent.AgentPace;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.simulator.FleetPlan;
+import dev.portolan.simulator.SimulatedCluster;
+import dev.portolan.simulator.SimulatedFleet;
+import dev.portolan.simulator.cluster.MemberPlan;
+import dev.portolan.simulator.network.Location;
+
+import io.vertx.core.Vertx;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+
+/**
+ * Many simulated members, reached over TLS. Each renews its agent's Lease at the default pace, but
+ * measures no latency: the probes between all pairs would use up the machine.
+ */
+final class SimulatedMembers implements AutoCloseable {
+    static final String MEMBER_CLUSTERS = "/apis/portolan.dev/v1alpha1/memberclusters";
+
+    private static final int FIRST_NETWORK = 41;
+    private static final Location PLACE = Location.parse("aws/eu-central-1");
+
+    private final Vertx vertx = Vertx.vertx();
+    private final List<SimulatedFleet> fleets = new ArrayList<>();
+    private final ScheduledExecutorService heartbeats =
+            Executors.newSingleThreadScheduledExecutor();
+
+    SimulatedMembers(int count, Path folder) throws InterruptedException {
+        var groups =
+                IntStream.range(0, count)
+                        .mapToObj(SimulatedMembers::plan)
+                        .gather(Gatherers.windowFixed(MemberPlan.MAX_INDEX))
+                        .toList();
+        for (List<MemberPlan> plans : groups) {
+            var plan = new FleetPlan(FIRST_NETWORK + fleets.size(), false, PLACE, plans);
+            fleets.add(
+                    SimulatedFleet.start(
+                            plan, folder, vertx, InstantSource.system(), new SecureRandom()));
+        }
+        long periodMillis = AgentPace.DEFAULTS.heartbeat().toMillis();
+        var phases = new Random(1);
+        for (SimulatedCluster member : all()) {
+            // A heartbeat that fails shows as a member that is not healthy.
+            var _ =
+                    heartbeats.scheduleAtFixedRate(
+                            () -> renewLease(member),
+                            phases.nextLong(periodMillis),
+                            periodMillis,
+                            TimeUnit.MILLISECONDS);
+        }
+    }
+
+    List<SimulatedCluster> all() {
+        return fleets.stream().flatMap(fleet -> fleet.members().stream()).toList();
+    }
+
+    /** Registers all members, and returns once they are healthy. */
+    void join(DaemonProcess daemon) {
+        for (SimulatedCluster member : all()) {
+            daemon.create(
+                    "/api/v1/namespaces/portolan-system/secrets",
+                    """
+                    {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "%s"}, "stringData": %s}
+                    """
+                            .formatted(
+                                    member.name(),
+                                    Json.tree(Map.of("kubeconfig", member.kubeconfig().toYaml()))));
+        }
+        for (SimulatedCluster member : all()) {
+            daemon.create(
+                    MEMBER_CLUSTERS,
+                    """
+                    {"apiVersion": "portolan.dev/v1alpha1", "kind": "MemberCluster", "metadata": {"name": "%1$s"},
+                     "spec": {"credentialsRef": {"namespace": "portolan-system", "name": "%1$s"}, "gateway": %2$s}}
+                    """
+                            .formatted(member.name(), Json.tree(member.gateway())));
+        }
+        Patience.until(
+                Duration.ofMinutes(5),
+                Duration.ofSeconds(2),
+                "a federation of healthy members",
+                () -> Optional.of(areHealthy(daemon)).filter(healthy -> healthy));
+    }
+
+    /** Returns true if every member is Ready, with an inventory and a fresh heartbeat. */
+    boolean areHealthy(DaemonProcess daemon) {
+        daemon.process().check();
+        return all().size()
+                == daemon.api().list(MEMBER_CLUSTERS).stream()
+                        .map(MemberCluster::read)
+                        .filter(member ->
+                                member.isReady()
+                                        && member.isAgentReady()
+                                        && !member.status().nodeShapes().isEmpty())
+                        .count();
+    }
+
+    private static MemberPlan plan(int number) {
+        return new MemberPlan(
+                new ClusterName("member-" + number),
+                1 + number % MemberPlan.MAX_INDEX,
+                PLACE,
+                List.of("eu-central-1a"),
+                List.of(MemberPlan.NodeGroup.of("m6i.4xlarge", 10, 16, 64)),
+                List.of());
+    }
+
+    private static void renewLease(SimulatedCluster member) {
+        OneMember.put(
+                member.store(),
+                ResourceType.LEASES,
+                Document.parse(
+                        """
+                        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
+                         "metadata": {"namespace": "portolan-system", "name": "portolan-agent", "uid": "lease"},
+                         "spec": {"renewTime": "%s"}}
+                        """
+                                .formatted(Instant.now().truncatedTo(ChronoUnit.MICROS))));
+    }
+
+    @Override
+    public void close() {
+        heartbeats.close();
+        fleets.forEach(SimulatedFleet::close);
+        vertx.close().await();
+    }
+}
