@@ -143,6 +143,9 @@ final class Allotting {
                             .filter(c -> group.get(c) && !allotment.isChosen(c))
                             .toArray();
             spreading.divide(admitted() - allotment.placed(), free, allotment);
+            if (isIndivisible() && !allotment.isNowhere()) {
+                break;
+            }
         }
         allotment.holdBack(replicas - admitted());
     }
@@ -205,7 +208,8 @@ final class Allotting {
      *     unplaced
      */
     private int keepWhatFitsNowhereElse() {
-        boolean divided = rule.mode() == ReplicaRule.Mode.Divide && replicas > 0;
+        boolean divided =
+                rule.mode() == ReplicaRule.Mode.Divide && replicas > 0 && !isIndivisible();
         if (!scene.isPlaced() || (!allotment.isNowhere() && !divided)) {
             return 0;
         }
@@ -286,6 +290,10 @@ final class Allotting {
                                 .filter(share -> share > 0)
                                 .map(share -> Math.max(0, replicas - share))
                                 .sum();
+    }
+
+    private boolean isIndivisible() {
+        return scene.request().workload().ref().isBatch();
     }
 
     private int most() {

@@ -17,6 +17,7 @@ import dev.portolan.scheduler.filter.PluginFilter;
 import dev.portolan.scheduler.filter.PrimaryFilter;
 import dev.portolan.scheduler.filter.QuotaFilter;
 import dev.portolan.scheduler.filter.ReadinessFilter;
+import dev.portolan.scheduler.filter.StartedJobFilter;
 import dev.portolan.scheduler.filter.StorageClassFilter;
 import dev.portolan.scheduler.filter.TaintFilter;
 import dev.portolan.scheduler.filter.VolumeAffinityFilter;
@@ -72,6 +73,7 @@ public record Profile(
                         new LatencyFilter(),
                         new PluginFilter(),
                         new PendingFilter(),
+                        new StartedJobFilter(),
                         new QuotaFilter(),
                         new CapacityFilter(),
                         new VolumeAffinityFilter()),

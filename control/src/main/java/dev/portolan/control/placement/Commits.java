@@ -9,6 +9,7 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlanCommitter;
+import dev.portolan.model.placement.Verdict;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
@@ -28,6 +29,8 @@ import java.util.stream.Collectors;
  * then. Mutable and for one thread.
  */
 final class Commits {
+    private static final int CLUSTERS_PER_EVENT = 3;
+
     private final Mirror mirror;
     private final Workloads workloads;
     private final UnderWay underWay;
@@ -168,10 +171,27 @@ final class Commits {
                         turn);
         underWay.put(next.placement());
         return new Effect.Commit(
-                commit(key, next, stored, template, leader),
-                plan.unplaced() == 0
-                        ? new Effect.Tell(template, Severity.Normal, "Placed", plan.reason())
-                        : new Effect.Tell(template, Severity.Warning, "Unplaced", plan.reason()));
+                commit(key, next, stored, template, leader), event(template, plan));
+    }
+
+    /**
+     * An object without pods has no replicas to miss, so a skipped cluster needs its own warning.
+     */
+    private static Effect.Tell event(StoredObject template, Plan plan) {
+        if (plan.unplaced() > 0) {
+            return new Effect.Tell(template, Severity.Warning, "Unplaced", plan.reason());
+        }
+        if (plan.workload().request().pods() == 0
+                && plan.refusals().containsKey(Verdict.KIND_NOT_SERVED)) {
+            String skipped =
+                    plan.verdicts().stream()
+                            .filter(verdict -> verdict.refusedBy().equals(Verdict.KIND_NOT_SERVED))
+                            .limit(CLUSTERS_PER_EVENT)
+                            .map(Verdict::reason)
+                            .collect(Collectors.joining(". "));
+            return new Effect.Tell(template, Severity.Warning, "KindNotServed", skipped);
+        }
+        return new Effect.Tell(template, Severity.Normal, "Placed", plan.reason());
     }
 
     private static PlanCommitter.Commit commit(

@@ -16,6 +16,7 @@ import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.volume.ReplicationPolicy;
+import dev.portolan.model.workload.Workload;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ final class Mirror {
     private final Map<ResourceKey, MemberService> services = new TreeMap<>();
     private final Map<ResourceKey, String> faults = new HashMap<>();
     private final Economy economy = new Economy();
+    private final AdoptableWorkloads adoptable = new AdoptableWorkloads();
     private final Changes changes;
     private Revision revision = Revision.ZERO;
 
@@ -59,6 +61,7 @@ final class Mirror {
         changes.everything();
         objects.clear();
         members.clear();
+        adoptable.clear();
         placements.clear();
         unplaced.clear();
         pending.clear();
@@ -106,7 +109,10 @@ final class Mirror {
         ResourceType type = key.type();
         if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
             read(object, MemberCluster::read)
-                    .ifPresent(member -> members.put(member.name(), member));
+                    .ifPresent(member -> {
+                        members.put(member.name(), member);
+                        adoptable.put(member.name(), object.content());
+                    });
         } else if (type.equals(ResourceType.PLACEMENTS)) {
             read(object, Placement::read).ifPresent(placement -> put(key, placement));
         } else if (isPolicy(type)) {
@@ -145,6 +151,7 @@ final class Mirror {
         applications.remove(key);
         services.remove(key);
         if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
+            adoptable.remove(key.name());
             members.keySet().removeIf(name -> name.value().equals(key.name()));
         }
     }
@@ -233,6 +240,19 @@ final class Mirror {
         return Optional.ofNullable(applications.get(key));
     }
 
+    AdoptableWorkloads adoptable() {
+        return adoptable;
+    }
+
+    /**
+     * Returns the placement that a decision on a workload starts from, adoptable copies included.
+     */
+    Optional<Placement> startingPoint(Workload workload) {
+        ResourceKey key = Placement.key(workload.ref());
+        Optional<Placement> decided = placement(key);
+        return adoptable.startingPoint(workload, decided.flatMap(_ -> get(key))).or(() -> decided);
+    }
+
     VolumePlaces volumes() {
         return new VolumePlaces(applications.values(), this::rpo);
     }
@@ -252,7 +272,7 @@ final class Mirror {
     WorkloadReader reader() {
         return new WorkloadReader(
                 namespace -> list(ResourceType.SERVICES, namespace),
-                namespace -> list(ResourceType.VOLUME_CLAIMS, namespace),
+                key -> get(key).map(StoredObject::content),
                 () -> list(ResourceType.PRIORITY_CLASSES, Namespace.NONE));
     }
 }

@@ -47,7 +47,7 @@ public final class PlacementLoop {
     private final Doubts doubts = new Doubts(mirror, workloads, underWay, surroundings);
     private final Selection selection = new Selection(mirror, workloads);
     private final QuotaReports quotaReports = new QuotaReports();
-    private final Reserved reserved = new Reserved();
+    private final ExpiringObjects expiring = new ExpiringObjects();
     private final Retries retries = new Retries();
     private final Decisions decisions;
     private Optional<Term> term = Optional.empty();
@@ -78,7 +78,7 @@ public final class PlacementLoop {
         boolean more = decideBatch(term.get(), matcher, now, effects);
         effects.addAll(selection.due(now));
         effects.addAll(quotaReports.due(mirror, now));
-        effects.addAll(reserved.due(mirror, now));
+        effects.addAll(expiring.due(mirror, now));
         Optional<Instant> wakeAt =
                 Stream.of(
                                 more ? Optional.of(now) : Optional.<Instant>empty(),
@@ -86,7 +86,7 @@ public final class PlacementLoop {
                                 decisions.next(),
                                 selection.next(),
                                 quotaReports.next(),
-                                reserved.next(),
+                                expiring.next(),
                                 deadlines.next(now))
                         .flatMap(Optional::stream)
                         .min(Instant::compareTo);
@@ -136,11 +136,11 @@ public final class PlacementLoop {
         underWay.clear();
         decisions.clear();
         selection.clear();
-        reserved.clear();
+        expiring.clear();
         for (StoredObject object : listed.objects()) {
             mirror.put(object);
             workloads.note(object);
-            reserved.note(object);
+            expiring.note(object);
         }
         doubts.startOver();
     }
@@ -151,7 +151,7 @@ public final class PlacementLoop {
         }
         ResourceKey key = event.object().key();
         workloads.note(event.object());
-        reserved.note(event.object());
+        expiring.note(event.object());
         quotaReports.note(key.type());
         if (doubts.take(event) == Triggers.Reach.EVERYTHING) {
             selection.reportLater();
@@ -208,6 +208,9 @@ public final class PlacementLoop {
         Selection.Sorted sorted = selection.sort(taken, matcher, now);
         sorted.add(selection.sort(decisions.mates(sorted.selected()), matcher, now));
         sorted.dropped().forEach(decisions::forget);
+        if (mirror.adoptable().isIncomplete()) {
+            sorted.selected().keySet().removeIf(key -> mirror.placement(key).isEmpty());
+        }
         effects.addAll(questions(sorted.selected(), now));
         List<Effect.Commit> commits = decisions.decide(sorted.selected(), leader, now);
         effects.addAll(sorted.effects());

@@ -5,12 +5,10 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.workload.PodRequest;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeSet;
 
 /**
  * The pods that a workload asks for, as its manifest has them: a view of the manifest, read on
@@ -66,49 +64,6 @@ record PodTemplate(JsonNode metadata, JsonNode spec) {
      */
     ResourceVector request() {
         return PodRequest.of(spec);
-    }
-
-    /** The objects of a type that the pods name: config maps, secrets, claims, service accounts. */
-    TreeSet<String> named(ResourceType type) {
-        TreeSet<String> names = new TreeSet<>();
-        if (type.equals(ResourceType.CONFIG_MAPS)) {
-            collect(names, "configMap", "name", "configMapKeyRef", "configMapRef");
-        } else if (type.equals(ResourceType.SECRETS)) {
-            collect(names, "secret", "secretName", "secretKeyRef", "secretRef");
-            spec.path("imagePullSecrets")
-                    .forEach(secret -> names.add(secret.path("name").asText()));
-        } else if (type.equals(ResourceType.VOLUME_CLAIMS)) {
-            spec.path("volumes")
-                    .forEach(v ->
-                            names.add(v.path("persistentVolumeClaim").path("claimName").asText()));
-        } else if (type.equals(ResourceType.SERVICE_ACCOUNTS)) {
-            names.add(spec.path("serviceAccountName").asText());
-            names.remove("default");
-        }
-        names.remove("");
-        return names;
-    }
-
-    private void collect(
-            TreeSet<String> names, String volume, String volumeName, String keyRef, String ref) {
-        for (JsonNode source : spec.path("volumes")) {
-            names.add(source.path(volume).path(volumeName).asText());
-            source.path("projected")
-                    .path("sources")
-                    .forEach(projected -> names.add(projected.path(volume).path("name").asText()));
-        }
-        for (String list : new String[] {"containers", "initContainers"}) {
-            for (JsonNode container : spec.path(list)) {
-                container
-                        .path("env")
-                        .forEach(env ->
-                                names.add(
-                                        env.path("valueFrom").path(keyRef).path("name").asText()));
-                container
-                        .path("envFrom")
-                        .forEach(from -> names.add(from.path(ref).path("name").asText()));
-            }
-        }
     }
 
     static Map<String, String> texts(JsonNode node) {

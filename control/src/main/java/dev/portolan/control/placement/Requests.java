@@ -10,6 +10,7 @@ import dev.portolan.model.policy.VolumeAffinity;
 import dev.portolan.model.quantity.ResourceVector;
 import dev.portolan.model.volume.ProtectedApplication;
 import dev.portolan.model.workload.Workload;
+import dev.portolan.model.workload.WorkloadRef;
 
 import java.util.List;
 import java.util.Map;
@@ -24,10 +25,10 @@ record Requests(Mirror mirror, QuotaUse quotas, Opinions opinions) {
     PlacementRequest of(
             Workload workload, PlacementPolicy policy, Map<ClusterName, ResourceVector> yielded) {
         VolumePlaces volumes = mirror.volumes();
-        Optional<Placement> current = mirror.placement(Placement.key(workload.ref()));
+        Optional<Placement> current = mirror.startingPoint(workload);
         return new PlacementRequest(
                 workload,
-                effective(policy, workload, volumes),
+                effective(forKind(policy, workload.ref()), workload, volumes),
                 current,
                 volumes.of(workload.ref(), preferred -> isReady(preferred) && !hasVolumes(current)),
                 quotas.limitsFor(workload),
@@ -39,6 +40,31 @@ record Requests(Mirror mirror, QuotaUse quotas, Opinions opinions) {
 
     private static boolean hasVolumes(Optional<Placement> current) {
         return current.filter(placement -> !placement.replicasWithVolumes().isEmpty()).isPresent();
+    }
+
+    /**
+     * Replaces a division that the kind does not allow: a DaemonSet goes everywhere, a Job to one
+     * cluster.
+     */
+    private static PlacementPolicy forKind(PlacementPolicy policy, WorkloadRef ref) {
+        ReplicaRule rule = policy.spec().replicas();
+        if (rule.mode() != ReplicaRule.Mode.Divide) {
+            return policy;
+        }
+        if (ref.isBatch()) {
+            return with(
+                    policy,
+                    new ReplicaRule(
+                            rule.mode(),
+                            rule.division(),
+                            rule.weights(),
+                            0,
+                            1,
+                            List.of(),
+                            rule.allOrNothing(),
+                            true));
+        }
+        return ref.kind().equals("DaemonSet") ? with(policy, ReplicaRule.DUPLICATE) : policy;
     }
 
     private boolean isReady(ClusterName name) {

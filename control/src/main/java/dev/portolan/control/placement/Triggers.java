@@ -7,6 +7,7 @@ import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.resource.WatchEvent;
+import dev.portolan.model.workload.JobOutcome;
 
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +57,8 @@ final class Triggers {
     Reach of(WatchEvent event, Mirror mirror) {
         ResourceType type = event.object().key().type();
         if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
-            return ofCluster(event, mirror);
+            Reach reach = ofCluster(event, mirror);
+            return AdoptableWorkloads.affectsDecisions(event) ? Reach.EVERYTHING : reach;
         }
         if (Mirror.isPolicy(type)) {
             return differs(event, "spec") ? Reach.EVERYTHING : Reach.NOTHING;
@@ -85,6 +87,10 @@ final class Triggers {
             return differs(event, "spec") || differs(event, "metadata", "labels")
                     ? Reach.NAMESPACE
                     : Reach.NOTHING;
+        }
+        if (type.equals(ResourceType.SERVICE_ACCOUNTS)
+                && (differs(event, "secrets") || differs(event, "imagePullSecrets"))) {
+            return Reach.NAMESPACE;
         }
         return Templates.canBePlaced(event.object().key()) && differsAsTemplate(event)
                 ? Reach.OBJECT
@@ -140,7 +146,8 @@ final class Triggers {
         return differs(event, "spec")
                 || differs(event, "metadata", "labels")
                 || differs(event, "metadata", "annotations")
-                || differs(event, "metadata", "deletionTimestamp");
+                || differs(event, "metadata", "deletionTimestamp")
+                || JobOutcome.isFinished(event.object());
     }
 
     /**

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.SortedSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -31,12 +31,12 @@ import java.util.function.Supplier;
  * Reads from a template and its neighbours what placing it depends on. Pure.
  *
  * @param services of a namespace
- * @param claims of a namespace
+ * @param objects finds a referenced object
  * @param priorityClasses of the federation
  */
 record WorkloadReader(
         Function<Namespace, Collection<Document>> services,
-        Function<Namespace, Collection<Document>> claims,
+        Function<ResourceKey, Optional<Document>> objects,
         Supplier<Collection<Document>> priorityClasses) {
 
     /** Whether the object has pods; the others are carried to every cluster that is allowed. */
@@ -69,7 +69,7 @@ record WorkloadReader(
                         .map(service -> new ServiceRef(service.namespace(), service.name()))
                         .sorted()
                         .toList(),
-                hasPods ? dependencies(object, pods, selecting) : List.of(),
+                dependencies(object, selecting),
                 hasPods ? priority(pods.priorityClass()) : Priority.NORMAL,
                 hasPods ? set(object.annotations()) : Optional.empty());
     }
@@ -139,11 +139,8 @@ record WorkloadReader(
                     template.path("metadata").path("name").asText() + "-" + object.name() + "-0";
             needs.add(need(name, template));
         }
-        TreeSet<String> named = pods.named(ResourceType.VOLUME_CLAIMS);
-        for (Document claim : claims.apply(object.namespace())) {
-            if (named.contains(claim.name())) {
-                needs.add(need(claim.name(), claim.node()));
-            }
+        for (ResourceKey key : ObjectReferences.claims(pods, object.namespace())) {
+            objects.apply(key).ifPresent(claim -> needs.add(need(claim.name(), claim.node())));
         }
         return needs;
     }
@@ -178,18 +175,8 @@ record WorkloadReader(
         return calls;
     }
 
-    private static List<ResourceKey> dependencies(
-            Document object, PodTemplate pods, List<Document> selecting) {
-        TreeSet<ResourceKey> keys = new TreeSet<>();
-        for (ResourceType type :
-                List.of(
-                        ResourceType.CONFIG_MAPS,
-                        ResourceType.SECRETS,
-                        ResourceType.VOLUME_CLAIMS,
-                        ResourceType.SERVICE_ACCOUNTS)) {
-            pods.named(type)
-                    .forEach(name -> keys.add(new ResourceKey(type, object.namespace(), name)));
-        }
+    private List<ResourceKey> dependencies(Document object, List<Document> selecting) {
+        SortedSet<ResourceKey> keys = ObjectReferences.of(object, objects);
         selecting.forEach(service ->
                 keys.add(
                         new ResourceKey(

@@ -5,6 +5,7 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.Workload;
 
 import org.jspecify.annotations.Nullable;
@@ -67,11 +68,12 @@ final class Workloads {
                 .toList();
     }
 
-    /** Empty where there is none, or none that is to stay. */
+    /** Returns the template to place; empty if it is missing, terminating, or a finished Job. */
     Optional<StoredObject> template(ResourceKey placement) {
         return Optional.ofNullable(templates.get(placement))
                 .flatMap(mirror::get)
-                .filter(object -> !object.content().has("metadata", "deletionTimestamp"));
+                .filter(object -> !object.content().has("metadata", "deletionTimestamp"))
+                .filter(object -> !JobOutcome.isFinished(object));
     }
 
     /**

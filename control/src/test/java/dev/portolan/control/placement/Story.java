@@ -35,6 +35,8 @@ final class Story {
             Map.ofEntries(
                     Map.entry("Deployment", ResourceType.DEPLOYMENTS),
                     Map.entry("StatefulSet", ResourceType.STATEFUL_SETS),
+                    Map.entry("Job", ResourceType.JOBS),
+                    Map.entry("DaemonSet", ResourceType.DAEMON_SETS),
                     Map.entry("Service", ResourceType.SERVICES),
                     Map.entry("ConfigMap", ResourceType.CONFIG_MAPS),
                     Map.entry("StorageClass", ResourceType.STORAGE_CLASSES),

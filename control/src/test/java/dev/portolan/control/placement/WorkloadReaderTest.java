@@ -10,10 +10,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.Optional;
 
 class WorkloadReaderTest {
     private static final WorkloadReader READER =
-            new WorkloadReader(namespace -> List.of(), namespace -> List.of(), List::of);
+            new WorkloadReader(namespace -> List.of(), key -> Optional.empty(), List::of);
 
     @ParameterizedTest(name = "{0} and {1} is {2}")
     @CsvSource({

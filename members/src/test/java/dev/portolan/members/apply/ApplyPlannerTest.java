@@ -15,6 +15,7 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,8 @@ class ApplyPlannerTest {
     private final Map<ResourceKey, Document> present = new HashMap<>();
     private final Map<ResourceKey, Document> derived = new HashMap<>();
     private final Map<ResourceKey, Map<ClusterName, Copy>> copies = new HashMap<>();
+    private final Map<ResourceKey, String> autoscalers = new HashMap<>();
+    private final Map<Namespace, StoredObject> namespaces = new HashMap<>();
     private boolean templatesAreThere;
 
     @Test
@@ -156,6 +159,90 @@ class ApplyPlannerTest {
         assertThat(plan().deletes()).containsExactly(peers);
     }
 
+    @Test
+    void anAutoscalerKeepsItsReplicasThroughAnUpdate() {
+        want(ResourceType.DEPLOYMENTS, deployment("web", 2), 2, FRA);
+        present.put(WEB, body(WEB, 2).edit(root -> root.withObject("/spec").put("replicas", 3)));
+        assertThat(plan().applies()).hasSize(1);
+        autoscalers.put(WEB, "web");
+        assertThat(plan().applies()).isEmpty();
+
+        want(
+                ResourceType.DEPLOYMENTS,
+                deployment("web", 2).edit(root -> root.withObject("/spec").put("paused", true)),
+                2,
+                FRA);
+        ApplyPlan.Apply update = plan().applies().getFirst();
+        assertThat(
+                        new ApplyGuard(update, false)
+                                .retain(update.body(), present.get(WEB))
+                                .at("spec", "replicas")
+                                .asInt())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void aDroppedZeroValueIsNoDriftForANewLeader() {
+        want(
+                ResourceType.CONFIG_MAPS,
+                config("settings").edit(root -> root.put("immutable", false)),
+                0,
+                FRA);
+        present.put(SETTINGS, body(SETTINGS, 0).edit(root -> root.remove("immutable")));
+        assertThat(plan().applies()).isEmpty();
+        assertThat(planner.plan(world(), Map.of(SETTINGS, Set.of())).applies()).hasSize(1);
+    }
+
+    @Test
+    void aLabelledNamespaceGoesFirst() {
+        StoredObject shop =
+                stored(
+                        ResourceType.NAMESPACES,
+                        json("{'metadata': {'name': 'shop', 'labels': {'a': 'b'}}}"),
+                        1);
+        namespaces.put(WEB.namespace(), shop);
+        assertThat(plan().applies()).isEmpty();
+        want(ResourceType.DEPLOYMENTS, deployment("web", 2), 2, FRA);
+        assertThat(plan().applies())
+                .extracting(ApplyPlan.Apply::key)
+                .containsExactly(shop.key(), WEB);
+    }
+
+    @Test
+    void aJobStartsNeitherBesideAnotherCopyNorAfterItHasFinished() {
+        want(ResourceType.JOBS, job("False"), 1, FRA);
+        assertThat(plan().applies()).hasSize(1);
+        copies.put(key(ResourceType.JOBS, "sum"), Map.of(LON, new Copy(1, 1)));
+        assertThat(plan().applies()).isEmpty();
+        copies.clear();
+        want(ResourceType.JOBS, job("True"), 1, FRA);
+        assertThat(plan().applies()).isEmpty();
+    }
+
+    @Test
+    void aFinishedCopyStaysUntilItsJobIsDeletedOrRecreated() {
+        ResourceKey sum = key(ResourceType.JOBS, "sum");
+        present.put(
+                sum,
+                job("True")
+                        .edit(root ->
+                                root.withObject("/metadata/annotations").put(Marks.REVISION, "4")));
+        assertThat(plan().deletes()).containsExactly(sum);
+        templatesAreThere = true;
+        assertThat(plan().deletes()).isEmpty();
+        want(ResourceType.JOBS, job("False"), 1, FRA);
+        assertThat(plan().deletes()).containsExactly(sum);
+    }
+
+    private static Document job(String complete) {
+        return json(
+                """
+                {'kind': 'Job', 'metadata': {'namespace': 'shop', 'name': 'sum'},
+                 'status': {'conditions': [{'type': 'Complete', 'status': '%s'}]}}
+                """
+                        .formatted(complete));
+    }
+
     private Document body(ResourceKey key, int replicas) {
         return intents.get(key).body(new StorageClassMap(Map.of()), replicas, FEDERATION);
     }
@@ -166,7 +253,7 @@ class ApplyPlannerTest {
     }
 
     private World world() {
-        Intents all = new Intents(intents, _ -> templatesAreThere);
+        Intents all = new Intents(intents, _ -> templatesAreThere, namespaces);
         Set<ResourceType> synced = all.types();
         return new World(
                 FRA,
@@ -175,7 +262,7 @@ class ApplyPlannerTest {
                 derived,
                 present,
                 copies,
-                new MemberFacts(synced, Map.of(), Map.of(), Map.of()),
+                new MemberFacts(synced, Map.of(), autoscalers, Map.of()),
                 false);
     }
 

@@ -93,6 +93,26 @@ class ApplyStepTest {
         assertThat(look(100)).isEmpty();
     }
 
+    @Test
+    void nothingIsSentBeforeItsTypeIsListed() {
+        facts = MemberFacts.NONE;
+        assertThat(look(0)).isEmpty();
+    }
+
+    @Test
+    void aForbiddenWatchBlocksItsType() {
+        facts = new MemberFacts(Set.of(), Map.of(SETTINGS.type(), "forbidden"), Map.of(), Map.of());
+        assertThat(ApplyStep.blocked(state, creation(), world()))
+                .contains(new ApplyStep.Failed(SETTINGS, Marks.content(body()), "fra: forbidden"));
+    }
+
+    @Test
+    void aRefusedNamespaceBlocksItsObjects() {
+        assertThat(ApplyStep.blocked(state, creation(), world())).isEmpty();
+        take(new ApplyStep.Failed(ResourceKey.of(ResourceType.NAMESPACES, "shop"), "", "no"), 0);
+        assertThat(ApplyStep.blocked(state, creation(), world())).isPresent();
+    }
+
     private Document body() {
         return intent().body(new StorageClassMap(Map.of()), 0, FEDERATION);
     }
@@ -102,9 +122,12 @@ class ApplyStepTest {
     }
 
     private List<ApplyStep.Effect> look(long millis) {
+        return take(new ApplyStep.Look(world()), millis);
+    }
+
+    private World world() {
         Intents intents = new Intents(Map.of(SETTINGS, intent()), _ -> true);
-        World world = new World(FRA, Map.of(), intents, Map.of(), present, Map.of(), facts, false);
-        return take(new ApplyStep.Look(world), millis);
+        return new World(FRA, Map.of(), intents, Map.of(), present, Map.of(), facts, false);
     }
 
     private List<ApplyStep.Effect> fail(String message, long millis) {

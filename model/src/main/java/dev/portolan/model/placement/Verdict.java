@@ -26,6 +26,9 @@ public record Verdict(
         List<Score> scores,
         String refusedBy,
         String reason) {
+    /** The {@code refusedBy} of a cluster that lacks the kind. */
+    public static final String KIND_NOT_SERVED = "api";
+
     public Verdict {
         scores = Json.listOrEmpty(scores);
         refusedBy = refusedBy == null ? "" : refusedBy;

@@ -1,5 +1,7 @@
 package dev.portolan.model.workload;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+
 import dev.portolan.model.resource.Namespace;
 
 /** Names the object that is placed: {@code apps/v1 Deployment boutique/frontend}. */
@@ -8,6 +10,12 @@ public record WorkloadRef(String apiVersion, String kind, Namespace namespace, S
     /** The name of the Placement of this object: {@code frontend-deployment}. */
     public String placementName() {
         return name + "-" + kind.toLowerCase(java.util.Locale.ROOT);
+    }
+
+    /** Returns true for a Job or a CronJob, whose pods one cluster has to coordinate. */
+    @JsonIgnore
+    public boolean isBatch() {
+        return apiVersion.startsWith("batch/");
     }
 
     @Override

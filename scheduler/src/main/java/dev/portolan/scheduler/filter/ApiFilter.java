@@ -1,5 +1,6 @@
 package dev.portolan.scheduler.filter;
 
+import dev.portolan.model.placement.Verdict;
 import dev.portolan.scheduler.fleet.Scene;
 
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
 public final class ApiFilter implements Filter {
     @Override
     public String name() {
-        return "api";
+        return Verdict.KIND_NOT_SERVED;
     }
 
     @Override
@@ -28,6 +29,8 @@ public final class ApiFilter implements Filter {
                 + " (Kubernetes \""
                 + scene.member(cluster).status().kubernetesVersion()
                 + "\") does not serve "
-                + String.join(", ", missing);
+                + String.join(", ", missing)
+                + "; install the CustomResourceDefinition there, or exclude the cluster in the"
+                + " policy";
     }
 }

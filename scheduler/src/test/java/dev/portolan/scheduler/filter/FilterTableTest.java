@@ -79,7 +79,9 @@ final class FilterTableTest {
                         aCluster("fra").withoutApi("apps/v1/Deployment"),
                         plain().under(aPolicy("p")),
                         Ruling.LEAVES,
-                        "fra (Kubernetes \"v1.34.1\") does not serve apps/v1/Deployment"),
+                        "fra (Kubernetes \"v1.34.1\") does not serve apps/v1/Deployment; install"
+                            + " the CustomResourceDefinition there, or exclude the cluster in the"
+                            + " policy"),
                 row(
                         new StorageClassFilter(),
                         aCluster("fra"),

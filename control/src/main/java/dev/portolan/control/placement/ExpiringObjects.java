@@ -2,6 +2,7 @@ package dev.portolan.control.placement;
 
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.workload.JobOutcome;
 import dev.portolan.model.workload.Reservation;
 
 import java.time.Instant;
@@ -12,10 +13,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Objects that only hold room, and until when. What is not used by then is removed. Mutable and for
- * one thread.
+ * Deletes unused reservations, and finished Jobs whose TTL has run out. Mutable and for one thread.
  */
-final class Reserved {
+final class ExpiringObjects {
     private final Map<ResourceKey, Instant> until = new TreeMap<>();
 
     void clear() {
@@ -24,6 +24,10 @@ final class Reserved {
 
     void note(StoredObject object) {
         Reservation.until(object.content())
+                .or(() ->
+                        JobOutcome.expiry(object)
+                                .filter(_ ->
+                                        object.content().at("metadata", "finalizers").isEmpty()))
                 .ifPresentOrElse(
                         end -> until.put(object.key(), end), () -> until.remove(object.key()));
     }
