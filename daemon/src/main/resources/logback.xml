@@ -22,6 +22,8 @@
   <!-- These print a stack trace for every retry of every watch. Portolan reports an outage itself, once. -->
   <logger name="io.fabric8.kubernetes.client.informers.impl.cache.Reflector" level="${portolan.log.watches:-OFF}"/>
   <logger name="io.fabric8.kubernetes.client.dsl.internal.AbstractWatchManager" level="${portolan.log.watches:-OFF}"/>
+  <!-- Logs one error without a message for each open stream of a connection that breaks. -->
+  <logger name="io.vertx.core.net.impl.ConnectionBase" level="${portolan.log.watches:-OFF}"/>
   <root level="${portolan.log.level:-INFO}">
     <appender-ref ref="${portolan.log.to:-CONSOLE}"/>
   </root>

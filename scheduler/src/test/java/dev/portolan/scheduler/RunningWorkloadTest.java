@@ -21,6 +21,8 @@ import dev.portolan.model.policy.ReplicaRule.Division;
 import dev.portolan.model.quantity.ResourceVector;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 
@@ -200,5 +202,20 @@ final class RunningWorkloadTest {
 
         assertThat(verdict(plan, "fra").fits()).isEqualTo(4);
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 4));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"True, fra", "Unknown, fra", "False, lon"})
+    void leavesAnUnreachableClusterOnlyIfItHasStoppedServing(String serving, String cluster) {
+        FleetFixture fleet =
+                aFleet(
+                        aCluster("fra").notReadySince(SINCE).serving(serving, SINCE),
+                        aCluster("lon"));
+        PlacementRequest request =
+                aDeployment("web")
+                        .withReplicas(2)
+                        .placedOn("fra", 2)
+                        .under(aPolicy("p").dividing(Division.Pack));
+        assertThat(shares(decide(fleet, request))).isEqualTo(Map.of(cluster, 2));
     }
 }

@@ -110,7 +110,7 @@ class FailoverIT {
 
         assertThat(totals).allMatch(total -> total >= 6);
         List<String> lines = linesSince(logs);
-        assertThat(lines).noneMatch(line -> line.startsWith("\tat "));
+        assertThat(lines).noneMatch(line -> line.startsWith("\tat ") || line.contains(" ERROR "));
         assertThat(lines)
                 .filteredOn(line -> line.contains("member=beta") && !line.contains("object="))
                 .satisfiesExactly(
@@ -189,7 +189,7 @@ class FailoverIT {
                                         control.field(
                                                 "placement/web-deployment",
                                                 "{.spec.clusters[*].cluster}"
-                                                    + " {.spec.clusters[*].replicas}"))
+                                                        + " {.spec.clusters[*].replicas}"))
                                 .isEqualTo(EVEN));
     }
 

@@ -73,7 +73,7 @@ final class Nearest implements PlacementDecider {
 
     private static boolean stays(MemberCluster member, PlacementRequest request, Instant now) {
         return member.isReady()
-                || member.notReadySince()
+                || member.lostSince()
                         .flatMap(since ->
                                 request.policy().spec().unreachableLimit().map(since::plus))
                         .map(now::isBefore)

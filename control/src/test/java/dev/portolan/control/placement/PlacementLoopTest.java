@@ -339,4 +339,20 @@ final class PlacementLoopTest {
         told.apply(deployment("late", 1, "100m")).pass(Duration.ofSeconds(10));
         assertThat(told.commits()).isEqualTo(commits + 1);
     }
+
+    @Test
+    void theTolerationStartsWhenTheClusterStopsServing() {
+        story.with(aCluster("fra"), aCluster("lon"))
+                .with(all().tolerating(Taint.UNREACHABLE, Taint.Effect.NoExecute, 20));
+        story.apply(deployment("web", 3, "500m"));
+        story.with(
+                aCluster("fra")
+                        .notReadySince(story.now().minusSeconds(100))
+                        .serving("False", story.now()));
+
+        story.pass(Duration.ofSeconds(19));
+        assertThat(story.shares("web-deployment")).isEqualTo(Map.of("fra", 3));
+        story.pass(Duration.ofSeconds(1));
+        assertThat(story.shares("web-deployment")).isEqualTo(Map.of("lon", 3));
+    }
 }

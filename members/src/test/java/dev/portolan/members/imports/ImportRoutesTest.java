@@ -7,11 +7,18 @@ import dev.portolan.model.cluster.ClusterName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.Map;
+
 /** Who takes the traffic of {@code lon} where {@code dublin} and {@code tokyo} export. */
 class ImportRoutesTest {
     private static final String SILENT =
             "'conditions': [{'type': 'Ready', 'status': 'False', 'reason': '', 'message': '',"
                     + " 'lastTransitionTime': '2026-01-01T00:00:00Z'}]";
+    private static final String SERVING =
+            SILENT.replace(
+                    "]",
+                    ", {'type': 'Serving', 'status': 'True', 'reason': '', 'message': '',"
+                        + " 'lastTransitionTime': '2026-01-01T00:00:00Z'}]");
     private static final String DRAINED =
             "'taints': [{'key': 'portolan.dev/drained', 'effect': 'NoExecute'}]";
 
@@ -19,6 +26,7 @@ class ImportRoutesTest {
     @CsvSource({
         "fine,       fine,       dublin tokyo",
         "silent,     fine,       tokyo",
+        "serving,    fine,       dublin tokyo",
         "drained,    fine,       tokyo",
         "unreached,  fine,       tokyo",
         "without,    fine,       tokyo",
@@ -52,7 +60,7 @@ class ImportRoutesTest {
         fleet.member(
                         name,
                         state.equals("drained") ? DRAINED : "",
-                        state.equals("silent") ? SILENT : "")
+                        Map.of("silent", SILENT, "serving", SERVING).getOrDefault(state, ""))
                 .serves(name, state.equals("without") ? 0 : 1);
     }
 }
