@@ -163,7 +163,16 @@ final class ApplyStep {
                 shown.map(Marks::content).equals(entry.getValue().live().map(Marks::content))
                         && shown.map(Document::uid)
                                 .equals(entry.getValue().live().map(Document::uid));
-        return same || !now.isBefore(entry.getValue().until());
+        // The status of an import is a second write, which the watch shows later.
+        boolean sameStatus =
+                shown.filter(Marks::isImport)
+                        .map(one -> one.at("status"))
+                        .equals(
+                                entry.getValue()
+                                        .live()
+                                        .filter(Marks::isImport)
+                                        .map(one -> one.at("status")));
+        return (same && sameStatus) || !now.isBefore(entry.getValue().until());
     }
 
     private static Map<ResourceKey, Document> overlay(

@@ -113,6 +113,35 @@ class ApplyStepTest {
         assertThat(ApplyStep.blocked(state, creation(), world())).isPresent();
     }
 
+    @Test
+    void anImportIsNotSentAgainWhileTheWatchLacksItsStatus() {
+        var key = new ResourceKey(ResourceType.SERVICE_IMPORTS, Namespace.of("shop"), "web");
+        Document spec =
+                Document.empty()
+                        .edit(root ->
+                                root.withObject("/metadata/labels").put(Marks.DERIVED, "import"));
+        Document whole =
+                spec.edit(
+                        root -> root.withObject("/status").put("endpointSliceObjects", "Present"));
+        take(
+                new ApplyStep.Applied(
+                        new ApplyPlan.Apply(key, whole, "new", Optional.empty(), false), whole),
+                0);
+        var behind =
+                new World(
+                        FRA,
+                        Map.of(),
+                        new Intents(Map.of(), _ -> false),
+                        Map.of(key, whole),
+                        Map.of(key, spec),
+                        Map.of(),
+                        facts,
+                        false);
+
+        assertThat(take(new ApplyStep.Look(behind), 100)).isEmpty();
+        assertThat(take(new ApplyStep.Look(behind), 5_000)).hasSize(1);
+    }
+
     private Document body() {
         return intent().body(new StorageClassMap(Map.of()), 0, FEDERATION);
     }
