@@ -13,6 +13,7 @@ import dev.portolan.model.resource.ResourceStore;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,8 @@ public final class ApiServer implements AutoCloseable {
             ResourceStore store,
             KindRegistry kinds,
             InstantSource clock,
-            RandomGenerator random) {
+            RandomGenerator random,
+            ProtocolMount... mounts) {
         KubernetesApi api =
                 new KubernetesApi(
                         kinds,
@@ -80,9 +82,25 @@ public final class ApiServer implements AutoCloseable {
                         vertx, options.name(), api, new Authenticator(options.endpoint().tokens()));
         HttpsListener listener =
                 HttpsListener.open(
-                        vertx, options.endpoint(), ApiServer::tuned, edge::handle, edge::close);
+                        vertx,
+                        options.endpoint(),
+                        ApiServer::tuned,
+                        request -> route(request, mounts, edge),
+                        edge::close);
         LOG.info("event=api_started cluster={} url={}", options.name(), listener.url());
         return new ApiServer(listener);
+    }
+
+    private static void route(
+            HttpServerRequest request, ProtocolMount[] mounts, HttpEdge kubernetes) {
+        for (ProtocolMount mount : mounts) {
+            if (request.uri().startsWith(mount.prefix())) {
+                mount.handler()
+                        .accept(request, HttpsListener.peerCertificates(request.connection()));
+                return;
+            }
+        }
+        kubernetes.handle(request);
     }
 
     /** The port it listens on. */

@@ -7,6 +7,7 @@ import dev.portolan.control.placement.PlacementDriver;
 import dev.portolan.control.placement.RebalanceDriver;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersRuntime;
+import dev.portolan.members.pull.AgentTunnels;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.rebalance.RebalanceAdvice;
 import dev.portolan.model.resource.Namespace;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -44,6 +46,7 @@ final class FederationLoops implements AutoCloseable {
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final Thread thread = Thread.ofVirtual().name("federation-loops").unstarted(this::run);
     private volatile boolean closed;
+    private volatile Optional<AgentTunnels> tunnels = Optional.empty();
 
     private FederationLoops(
             ControlNode control,
@@ -94,6 +97,11 @@ final class FederationLoops implements AutoCloseable {
         }
     }
 
+    /** The tunnels of members in pull mode; empty unless this node leads. */
+    Optional<AgentTunnels> tunnels() {
+        return tunnels.filter(_ -> control.leadership().leading().isPresent());
+    }
+
     @Override
     public void close() throws InterruptedException {
         closed = true;
@@ -125,6 +133,7 @@ final class FederationLoops implements AutoCloseable {
                                     around.pace().members(),
                                     federation,
                                     around.clock()));
+            tunnels = Optional.of(members.tunnels());
             lifecycle.add(
                     "replication",
                     ReplicationRuntime.start(

@@ -2,18 +2,26 @@ package dev.portolan.daemon;
 
 import dev.portolan.control.backup.BackupException;
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.command.AgentCommand;
 import dev.portolan.daemon.command.BackupCommand;
 import dev.portolan.daemon.command.ConfigCommand;
 import dev.portolan.daemon.command.DaemonCommand;
 import dev.portolan.daemon.command.DemoCommand;
 import dev.portolan.daemon.command.DnsCommand;
+import dev.portolan.daemon.command.DoctorCommand;
 import dev.portolan.daemon.command.DrainCommand;
 import dev.portolan.daemon.command.ExplainCommand;
+import dev.portolan.daemon.command.JoinCommand;
+import dev.portolan.daemon.command.JoinTokenCommand;
 import dev.portolan.daemon.command.NodesCommand;
 import dev.portolan.daemon.command.PlaceCommand;
 import dev.portolan.daemon.command.RebalanceCommand;
+import dev.portolan.daemon.command.StatusCommand;
+import dev.portolan.daemon.command.UnjoinCommand;
 import dev.portolan.daemon.command.WhatIfCommand;
 import dev.portolan.dns.socket.UdpSocket;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,6 +45,12 @@ public final class Portolan {
             List.of(
                     DemoCommand.class,
                     DaemonCommand.class,
+                    JoinCommand.class,
+                    JoinTokenCommand.class,
+                    UnjoinCommand.class,
+                    StatusCommand.class,
+                    DoctorCommand.class,
+                    AgentCommand.class,
                     ConfigCommand.class,
                     DnsCommand.class,
                     ExplainCommand.class,
@@ -61,6 +75,14 @@ public final class Portolan {
         System.exit(commandLine(wanted(arguments)).execute(arguments));
     }
 
+    private static ClusterName clusterName(String text) {
+        try {
+            return new ClusterName(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(e.getMessage());
+        }
+    }
+
     private static boolean isResolver(String[] arguments) {
         return arguments.length > 0 && arguments[0].equals("dns");
     }
@@ -81,9 +103,12 @@ public final class Portolan {
     private static CommandLine commandLine(List<Class<?>> commands) {
         CommandLine line = new CommandLine(new Portolan());
         commands.forEach(line::addSubcommand);
+        line.registerConverter(ClusterName.class, Portolan::clusterName);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setExecutionExceptionHandler((exception, command, result) -> {
-            if (exception instanceof ClientException || exception instanceof BackupException) {
+            if (exception instanceof ClientException
+                    || exception instanceof BackupException
+                    || exception instanceof MemberException) {
                 command.getErr().println("error: " + exception.getMessage());
                 return 1;
             }

@@ -3,6 +3,7 @@ package dev.portolan.daemon;
 import dev.portolan.api.ApiOptions;
 import dev.portolan.api.ApiServer;
 import dev.portolan.api.Endpoint;
+import dev.portolan.api.ProtocolMount;
 import dev.portolan.api.admission.Admission;
 import dev.portolan.api.admission.BuiltInAdmissions;
 import dev.portolan.api.grpc.GrpcPlugins;
@@ -35,6 +36,9 @@ import dev.portolan.dns.catalog.CatalogObjects;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.server.UdpSettings;
 import dev.portolan.members.MembersOptions;
+import dev.portolan.members.pull.AgentEndpoint;
+import dev.portolan.members.pull.AgentRegistry;
+import dev.portolan.members.pull.PullProtocol;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.control.EventSink;
 import dev.portolan.model.placement.PlanCommitter;
@@ -186,11 +190,20 @@ public final class PortolanNode implements AutoCloseable {
                                 endpoint(config.api().listen(), config, authority, around))
                         .withAdmissions(admissions)
                         .withRoute("/metrics", request -> Answer.text(200, registry.scrape()));
+        var agents =
+                new AgentEndpoint(
+                        new AgentRegistry(store, authority::issueAgent, clock), loops::tunnels);
         ApiServer api =
                 lifecycle.add(
                         "api",
                         ApiServer.start(
-                                around.vertx(), options, store, kinds, clock, around.random()));
+                                around.vertx(),
+                                options,
+                                store,
+                                kinds,
+                                clock,
+                                around.random(),
+                                new ProtocolMount(PullProtocol.PREFIX, agents::handle)));
         PlacementServer grpc =
                 lifecycle.add(
                         "grpc",

@@ -1,5 +1,6 @@
 package dev.portolan.members;
 
+import dev.portolan.members.agent.Peer;
 import dev.portolan.members.apply.Intent;
 import dev.portolan.members.apply.Intents;
 import dev.portolan.members.connect.ChangedKeys;
@@ -13,6 +14,7 @@ import dev.portolan.model.resource.ResourceKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -65,12 +67,17 @@ final class AffectedMembers {
     }
 
     private record PeerState(
-            ClusterName name, MemberCluster.Spec spec, List<Condition> conditions) {}
+            ClusterName name,
+            MemberCluster.Spec spec,
+            List<Condition> conditions,
+            Optional<Peer> probe) {}
 
     private static List<PeerState> peerStates(FederationPicture picture) {
         return picture.members().values().stream()
                 .map(FederationPicture.Member::cluster)
-                .map(one -> new PeerState(one.name(), one.spec(), one.status().conditions()))
+                .map(one ->
+                        new PeerState(
+                                one.name(), one.spec(), one.status().conditions(), Peer.of(one)))
                 .toList();
     }
 }

@@ -8,6 +8,7 @@ import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.Signal;
 import dev.portolan.members.imports.ExportReporter;
 import dev.portolan.members.imports.ImportPlanner;
+import dev.portolan.members.observe.ClusterIdentities;
 import dev.portolan.members.observe.FleetBoard;
 import dev.portolan.members.observe.Inventory;
 import dev.portolan.members.observe.MemberObserver;
@@ -68,6 +69,7 @@ final class MemberSession implements AutoCloseable {
             FleetBoard board,
             PictureSource pictures,
             FederationUid federation,
+            ClusterIdentities identities,
             MembersOptions options,
             Leadership leadership,
             EventSink events,
@@ -86,7 +88,14 @@ final class MemberSession implements AutoCloseable {
         refusals = new RefusalEvents(events);
         prober =
                 new MemberProber(
-                        connection, board, observer, options, clock, this::stored, this::tell);
+                        connection,
+                        board,
+                        observer,
+                        identities,
+                        options,
+                        clock,
+                        this::stored,
+                        this::tell);
         applier =
                 new ManifestApplier(
                         connection, federation, options, leadership, clock, this::recordEvent);
@@ -220,19 +229,10 @@ final class MemberSession implements AutoCloseable {
 
     /** The gateways of all members, the member's own too: an agent leaves itself out. */
     private Document peers(FederationPicture picture) {
-        List<Peer> peers = new ArrayList<>();
-        picture.members()
-                .values()
-                .forEach(member ->
-                        member.cluster()
-                                .spec()
-                                .gateway()
-                                .ifPresent(gateway ->
-                                        peers.add(
-                                                new Peer(
-                                                        member.cluster().name(),
-                                                        gateway.address(),
-                                                        gateway.port()))));
+        List<Peer> peers =
+                picture.members().values().stream()
+                        .flatMap(member -> Peer.of(member.cluster()).stream())
+                        .toList();
         var object =
                 Json.mapper().createObjectNode().put("apiVersion", "v1").put("kind", "ConfigMap");
         var metadata =

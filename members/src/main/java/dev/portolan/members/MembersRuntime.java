@@ -5,7 +5,10 @@ import dev.portolan.members.connect.MemberClients;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberDirectory;
 import dev.portolan.members.connect.StoreSignal;
+import dev.portolan.members.connect.TokenRenewal;
+import dev.portolan.members.observe.ClusterIdentities;
 import dev.portolan.members.observe.FleetBoard;
+import dev.portolan.members.pull.AgentTunnels;
 import dev.portolan.members.report.PictureSource;
 import dev.portolan.members.report.Reporter;
 import dev.portolan.model.cluster.ClusterName;
@@ -47,7 +50,9 @@ public final class MembersRuntime implements AutoCloseable {
     private final EventSink events;
     private final InstantSource clock;
     private final MemberClients clients;
+    private final AgentTunnels tunnels;
     private final MemberDirectory directory;
+    private final ClusterIdentities identities;
     private final PictureSource pictures;
     private final FleetBoard board = new FleetBoard();
     private final Map<ClusterName, MemberSession> sessions = new ConcurrentHashMap<>();
@@ -70,7 +75,9 @@ public final class MembersRuntime implements AutoCloseable {
         this.events = events;
         this.clock = clock;
         clients = new MemberClients(options.requestTimeout());
-        directory = new MemberDirectory(store, clients, options);
+        tunnels = new AgentTunnels(clients.vertx());
+        directory = new MemberDirectory(store, clients, tunnels::proxyFor, options);
+        identities = new ClusterIdentities(store);
         pictures = new PictureSource(store);
         changes = new StoreSignal(store, List.of(), this::matters);
         reporter = new Reporter(store, leadership, board, pictures, federation, options, clock);
@@ -82,7 +89,13 @@ public final class MembersRuntime implements AutoCloseable {
         loops =
                 List.of(
                         Thread.ofVirtual().name("members-changes").start(this::follow),
-                        Thread.ofVirtual().name("members-reporter").start(reporter::run));
+                        Thread.ofVirtual().name("members-reporter").start(reporter::run),
+                        Thread.ofVirtual()
+                                .name("members-tokens")
+                                .start(
+                                        new TokenRenewal(
+                                                        store, directory, leadership, events, clock)
+                                                ::run));
     }
 
     /** Starts; returns at once, whether or not any member answers. */
@@ -107,6 +120,11 @@ public final class MembersRuntime implements AutoCloseable {
             waker.invalidate(); // any member may keep a claim or a Job until its template goes
         }
         return matters;
+    }
+
+    /** The tunnels of members in pull mode. */
+    public AgentTunnels tunnels() {
+        return tunnels;
     }
 
     private void follow() {
@@ -166,6 +184,7 @@ public final class MembersRuntime implements AutoCloseable {
                                         board,
                                         pictures,
                                         federation,
+                                        identities,
                                         options,
                                         leadership,
                                         events,

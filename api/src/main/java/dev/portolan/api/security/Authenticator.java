@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * a certificate.
  */
 public final class Authenticator {
-    /** How the names of control nodes begin. */
+    /** The prefix of the names of control nodes and agents. */
     private static final String NODE = "portolan://";
 
     private final BearerTokens tokens;
@@ -59,8 +59,7 @@ public final class Authenticator {
     private static Authentication byCertificate(X509Certificate certificate) {
         if (isOfNode(certificate)) {
             return new Authentication.Refused(
-                    "the client certificate is a control node's: with it nodes speak with each"
-                            + " other");
+                    "the client certificate is a control node's or an agent's, not a user's");
         }
         X500Name subject = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
         List<String> names = values(subject, BCStyle.CN);

@@ -1,5 +1,7 @@
 package dev.portolan.api.security;
 
+import dev.portolan.model.cluster.ClusterName;
+
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -43,6 +45,7 @@ import java.util.List;
 public final class CertificateAuthority {
     private static final Duration OWN_VALIDITY = Duration.ofDays(3650);
     private static final Duration ISSUED_VALIDITY = Duration.ofDays(365);
+    private static final Duration AGENT_VALIDITY = Duration.ofDays(90);
 
     /** Certificates count from a little earlier, for clients whose clocks are behind. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
@@ -179,21 +182,47 @@ public final class CertificateAuthority {
                 KeyKind.RSA, subject.build(), new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
     }
 
+    /**
+     * Returns a client certificate, PEM, for the key of a member's agent. Its name {@code
+     * portolan://members/NAME/agent} is refused by the Kubernetes API, by gRPC and by Raft peers.
+     */
+    public String issueAgent(ClusterName member, PublicKey agentKey) {
+        return certify(
+                agentKey,
+                AGENT_VALIDITY,
+                new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, "portolan-agent").build(),
+                new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth),
+                new GeneralName(
+                        GeneralName.uniformResourceIdentifier,
+                        "portolan://members/" + member + "/agent"));
+    }
+
     private IssuedCertificate issue(
             KeyKind kind,
             X500Name subject,
             ExtendedKeyUsage purposes,
             GeneralName... alternatives) {
         KeyPair keys = newKeys(kind);
+        return new IssuedCertificate(
+                certify(keys.getPublic(), ISSUED_VALIDITY, subject, purposes, alternatives),
+                Pem.of(keys.getPrivate()));
+    }
+
+    private String certify(
+            PublicKey publicKey,
+            Duration validity,
+            X500Name subject,
+            ExtendedKeyUsage purposes,
+            GeneralName... alternatives) {
         Instant now = clock.instant();
         try {
             JcaX509v3CertificateBuilder builder =
                     builder(
                             new X500Name(certificate.getSubjectX500Principal().getName()),
-                            now.plus(ISSUED_VALIDITY),
+                            now.plus(validity),
                             now,
                             subject,
-                            keys.getPublic());
+                            publicKey);
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(
                     Extension.keyUsage,
@@ -208,7 +237,7 @@ public final class CertificateAuthority {
                 builder.addExtension(
                         Extension.subjectAlternativeName, false, new GeneralNames(alternatives));
             }
-            return new IssuedCertificate(Pem.of(sign(builder, key)), Pem.of(keys.getPrivate()));
+            return Pem.of(sign(builder, key));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
             throw new CertificateAuthorityException("cannot issue a certificate for " + subject, e);
         }

@@ -35,28 +35,14 @@ import java.util.concurrent.Callable;
 public final class NodesCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    @Option(
-            names = {"-o", "--output"},
-            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
-    private Output output = Output.TABLE;
-
+    @Mixin private OutputOptions output;
     @Mixin private ServerOptions server;
-
-    /** How the list is written. */
-    enum Output {
-        TABLE,
-        JSON
-    }
 
     @Override
     public Integer call() throws InterruptedException {
         ListNodesResponse nodes =
                 ask(NodeServiceGrpcClient.ListNodes, ListNodesRequest.getDefaultInstance());
-        say(
-                switch (output) {
-                    case TABLE -> NodesReport.table(nodes);
-                    case JSON -> NodesReport.json(nodes);
-                });
+        say(output.isJson() ? NodesReport.json(nodes) : NodesReport.table(nodes));
         return 0;
     }
 

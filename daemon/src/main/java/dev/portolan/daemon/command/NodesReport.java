@@ -10,6 +10,7 @@ import dev.portolan.model.resource.Json;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The control cluster's nodes, for people and for programs. */
 final class NodesReport {
@@ -45,6 +46,24 @@ final class NodesReport {
             }
         }
         return root.toPrettyString();
+    }
+
+    /** Returns each node with its role, in one line. */
+    static String line(ListNodesResponse nodes) {
+        return nodes.getNodesList().stream()
+                        .map(node -> {
+                            long silentMillis = node.getProgress().getSilentMillis();
+                            return node.getName()
+                                    + " ("
+                                    + role(node)
+                                    + (silentMillis < NOW_MILLIS
+                                            ? ""
+                                            : ", silent for " + silentMillis / 1000 + " s")
+                                    + ")";
+                        })
+                        .collect(Collectors.joining(", "))
+                + "."
+                + summary(nodes).substring(1);
     }
 
     private static String summary(ListNodesResponse nodes) {

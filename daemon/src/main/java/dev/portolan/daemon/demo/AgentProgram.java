@@ -1,9 +1,11 @@
 package dev.portolan.daemon.demo;
 
 import dev.portolan.members.agent.AgentPace;
-import dev.portolan.members.agent.Dialer;
 import dev.portolan.members.agent.KubernetesAgentApi;
 import dev.portolan.members.agent.MemberAgent;
+import dev.portolan.members.agent.PeerProbe;
+import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.simulator.MemberProgram;
 import dev.portolan.simulator.SimulatedCluster;
@@ -15,41 +17,42 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /** The member's agent, as a program inside a simulated member: heartbeat and probes. */
-final class AgentProgram implements MemberProgram {
+public final class AgentProgram implements MemberProgram {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final InstantSource clock;
     private Optional<Running> running = Optional.empty(); // guarded by this
 
-    private record Running(MemberAgent agent, KubernetesAgentApi api) {}
+    private record Running(MemberAgent agent, MemberConnection connection, MemberClients clients) {}
 
-    AgentProgram(InstantSource clock) {
+    public AgentProgram(InstantSource clock) {
         this.clock = clock;
     }
 
     @Override
     public synchronized void start(SimulatedCluster member) {
-        InetAddress address = address(member);
-        KubernetesAgentApi api =
-                new KubernetesAgentApi(
-                        member.name(), member.apiUrl(), credentials(member), address, TIMEOUT);
+        Optional<InetAddress> source = Optional.of(address(member));
+        var clients = new MemberClients(TIMEOUT, source);
+        var connection =
+                new MemberConnection(
+                        member.name(), clients.open(member.apiUrl(), credentials(member)), TIMEOUT);
         MemberAgent agent =
                 MemberAgent.start(
                         member.name(),
-                        api,
-                        Dialer.boundTo(address),
+                        new KubernetesAgentApi(connection),
+                        new PeerProbe(clients.vertx(), source, TIMEOUT),
                         member::awaitRunning,
                         AgentPace.DEMO,
-                        clock,
-                        System::nanoTime);
-        running = Optional.of(new Running(agent, api));
+                        clock);
+        running = Optional.of(new Running(agent, connection, clients));
     }
 
     @Override
     public synchronized void stop() {
         running.ifPresent(parts -> {
             parts.agent().close();
-            parts.api().close();
+            parts.connection().close();
+            parts.clients().close();
         });
         running = Optional.empty();
     }

@@ -1,6 +1,5 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.members.agent.Dialer;
 import dev.portolan.replication.agent.AgentNetwork;
 import dev.portolan.simulator.SimulatedCluster;
 
@@ -21,19 +20,28 @@ final class MemberNetwork implements AgentNetwork {
 
     private final SimulatedCluster member;
     private final InetAddress address;
-    private final Dialer dialer;
+
     private int listening; // guarded by this; 0 before the first time
     private int advertised; // guarded by this; 0 before the first time
 
     MemberNetwork(SimulatedCluster member, InetAddress address) {
         this.member = member;
         this.address = address;
-        dialer = Dialer.boundTo(address);
     }
 
     @Override
     public Socket connect(InetSocketAddress remote, Duration timeout) throws IOException {
-        return dialer.connect(remote, timeout);
+        Socket socket = new Socket();
+        try {
+            socket.bind(new InetSocketAddress(address, 0));
+            socket.setTcpNoDelay(true);
+            socket.setSoTimeout((int) timeout.toMillis());
+            socket.connect(remote, (int) timeout.toMillis());
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
     }
 
     @Override

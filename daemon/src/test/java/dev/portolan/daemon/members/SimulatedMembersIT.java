@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.portolan.control.MemoryStore;
+import dev.portolan.daemon.demo.AgentProgram;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.MembersOptions;
 import dev.portolan.members.MembersRuntime;
-import dev.portolan.members.agent.AgentPace;
-import dev.portolan.members.agent.Dialer;
-import dev.portolan.members.agent.KubernetesAgentApi;
-import dev.portolan.members.agent.MemberAgent;
-import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencyMatrix;
 import dev.portolan.model.cluster.MemberCluster;
@@ -27,7 +23,6 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.service.MemberService;
 import dev.portolan.simulator.FleetPlan;
-import dev.portolan.simulator.MemberProgram;
 import dev.portolan.simulator.SimulatedCluster;
 import dev.portolan.simulator.SimulatedFleet;
 
@@ -39,8 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -81,7 +74,7 @@ class SimulatedMembersIT {
                         new SecureRandom());
         for (SimulatedCluster member : fleet.members()) {
             join(member);
-            member.install(new AgentInMember());
+            member.install(new AgentProgram(InstantSource.system()));
         }
         runtime =
                 MembersRuntime.start(
@@ -293,52 +286,5 @@ class SimulatedMembersIT {
 
     private static String base64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** The agent as a program of a simulated member. */
-    private static final class AgentInMember implements MemberProgram {
-        private KubernetesAgentApi api;
-        private MemberAgent agent;
-
-        @Override
-        public void start(SimulatedCluster member) {
-            InetAddress source = address(member.address());
-            var credentials =
-                    new MemberCredentials(
-                            Optional.of(member.caCertificate()),
-                            Optional.of(member.adminToken()),
-                            Optional.empty());
-            api =
-                    new KubernetesAgentApi(
-                            member.name(),
-                            member.apiUrl(),
-                            credentials,
-                            source,
-                            AgentPace.DEMO.requestTimeout());
-            agent =
-                    MemberAgent.start(
-                            member.name(),
-                            api,
-                            Dialer.boundTo(source),
-                            member::awaitRunning,
-                            AgentPace.DEMO,
-                            InstantSource.system(),
-                            System::nanoTime);
-        }
-
-        @Override
-        public void stop() {
-            agent.close();
-            api.close();
-        }
-
-        @SuppressWarnings("AddressSelection") // an address, not a name
-        private static InetAddress address(String literal) {
-            try {
-                return InetAddress.getByName(literal);
-            } catch (UnknownHostException e) {
-                throw new IllegalArgumentException(literal, e);
-            }
-        }
     }
 }

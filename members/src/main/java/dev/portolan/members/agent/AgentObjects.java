@@ -4,7 +4,7 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
-/** Where agent and control cluster leave word for each other inside a member. */
+/** The objects inside a member through which its agent and the control cluster communicate. */
 public final class AgentObjects {
     /** The heartbeat, renewed by the agent. */
     public static final ResourceKey HEARTBEAT =
@@ -13,6 +13,10 @@ public final class AgentObjects {
     /** Written by the agent: its keys {@link #LATENCY_KEY} and {@link #UNREACHABLE_KEY}. */
     public static final ResourceKey REPORT =
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-agent");
+
+    /** The NodePort Service in front of the agent's probe port. */
+    public static final ResourceKey SERVICE =
+            new ResourceKey(ResourceType.SERVICES, Namespace.SYSTEM, "portolan-agent");
 
     /** Written by the control cluster: its key {@link #PEERS_KEY}. */
     public static final ResourceKey PEERS =
@@ -23,6 +27,9 @@ public final class AgentObjects {
 
     /** A JSON list of the names of members whose gateways do not answer. */
     public static final String UNREACHABLE_KEY = "unreachable.json";
+
+    /** An {@link dev.portolan.model.cluster.AgentStatus} as JSON. */
+    public static final String STATUS_KEY = "agent.json";
 
     /** A JSON list of {@link Peer}. */
     public static final String PEERS_KEY = "peers.json";

@@ -1,21 +1,29 @@
 package dev.portolan.members.agent;
 
+import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
- * What an agent has to say about the ways to the other members.
+ * The content of an agent's report ConfigMap.
  *
  * @param latency measured round trips
- * @param unreachable members whose gateways do not answer
+ * @param unreachable members that do not answer probes
  */
-public record AgentReport(List<LatencySample> latency, List<ClusterName> unreachable) {
+public record AgentReport(
+        List<LatencySample> latency, List<ClusterName> unreachable, Optional<AgentStatus> agent) {
     public static final AgentReport NOTHING = new AgentReport(List.of(), List.of());
 
     public AgentReport {
         latency = List.copyOf(latency);
         unreachable = List.copyOf(unreachable);
+    }
+
+    /** Creates a report of probe results only. */
+    public AgentReport(List<LatencySample> latency, List<ClusterName> unreachable) {
+        this(latency, unreachable, Optional.empty());
     }
 }

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
-/** What the agent does next. Pure. */
+/** Decides the agent's next heartbeats, probes and reports. Pure. */
 final class AgentStep {
     /**
      * Samples older than this many probe intervals are no longer reported: the peer has stopped
@@ -82,6 +83,8 @@ final class AgentStep {
 
     record ProbeFailed(ClusterName peer) implements Input {}
 
+    record ProbeInconclusive(ClusterName peer) implements Input {}
+
     record ReportWritten(AgentReport report) implements Input {}
 
     sealed interface Effect {}
@@ -103,7 +106,11 @@ final class AgentStep {
             case Measured(ClusterName peer, double millis) ->
                     new Next(measured(state, peer, millis, now), List.of());
             case ProbeFailed(ClusterName peer) ->
-                    new Next(probed(state, peer, state.windows(), false, now), List.of());
+                    new Next(
+                            probed(state, peer, state.windows(), reach -> reach.after(false), now),
+                            List.of());
+            case ProbeInconclusive(ClusterName peer) ->
+                    new Next(probed(state, peer, state.windows(), reach -> reach, now), List.of());
             case ReportWritten(AgentReport report) ->
                     new Next(
                             new State(
@@ -163,7 +170,7 @@ final class AgentStep {
                 effects);
     }
 
-    /** Who knows of no peers has just joined, and asks more often: no distance is known so far. */
+    /** An agent without peers has just joined, so it reads the list more often. */
     private Duration untilJoined() {
         return pace.peers().compareTo(pace.probe()) < 0 ? pace.peers() : pace.probe();
     }
@@ -198,7 +205,7 @@ final class AgentStep {
                     LatencyWindow.empty(pace.window()).plus(millis, now),
                     (window, _) -> window.plus(millis, now));
         }
-        return probed(state, peer, windows, true, now);
+        return probed(state, peer, windows, reach -> reach.after(true), now);
     }
 
     /**
@@ -209,7 +216,7 @@ final class AgentStep {
             State state,
             ClusterName peer,
             Map<ClusterName, LatencyWindow> windows,
-            boolean answered,
+            UnaryOperator<Reach> outcome,
             Instant now) {
         Map<ClusterName, Instant> due = new HashMap<>(state.due());
         due.put(peer, now.plus(pace.probe()));
@@ -217,7 +224,7 @@ final class AgentStep {
         probing.remove(peer);
         Map<ClusterName, Reach> reach = new HashMap<>(state.reach());
         if (state.peers().containsKey(peer)) {
-            reach.put(peer, reach.getOrDefault(peer, Reach.UNKNOWN).after(answered));
+            reach.put(peer, outcome.apply(reach.getOrDefault(peer, Reach.UNKNOWN)));
         }
         State after =
                 new State(

@@ -5,11 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.members.connect.MemberApi;
-import dev.portolan.members.connect.MemberClients;
 import dev.portolan.members.connect.MemberConnection;
-import dev.portolan.members.connect.MemberCredentials;
+import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceKey;
@@ -17,37 +15,26 @@ import dev.portolan.model.resource.ResourceKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.net.InetAddress;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The agent's objects in its member, over the member's Kubernetes API. */
-public final class KubernetesAgentApi implements AgentApi, AutoCloseable {
+public final class KubernetesAgentApi implements AgentApi {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesAgentApi.class);
-    private static final String APPLY = "?fieldManager=portolan-agent&force=true";
+    private static final String FIELD_MANAGER = "portolan-agent";
     private static final int LEASE_SECONDS = 30;
 
     private final ClusterName self;
-    private final MemberClients clients;
     private final MemberConnection connection;
 
     /**
-     * @param endpoint the member's API server
-     * @param source the member's own address, which all connections come from
+     * @param connection to the agent's own cluster; the caller closes it
      */
-    public KubernetesAgentApi(
-            ClusterName self,
-            String endpoint,
-            MemberCredentials credentials,
-            InetAddress source,
-            Duration timeout) {
-        this.self = self;
-        clients = new MemberClients(timeout, Optional.of(source));
-        connection = new MemberConnection(self, clients.open(endpoint, credentials), timeout);
+    public KubernetesAgentApi(MemberConnection connection) {
+        this.self = connection.member();
+        this.connection = connection;
     }
 
     @Override
@@ -57,7 +44,7 @@ public final class KubernetesAgentApi implements AgentApi, AutoCloseable {
                 .put("holderIdentity", "portolan-agent")
                 .put("leaseDurationSeconds", LEASE_SECONDS)
                 .put("renewTime", micros(now));
-        apply("apis/coordination.k8s.io/v1", AgentObjects.HEARTBEAT, lease);
+        apply("apis/coordination.k8s.io/v1", AgentObjects.HEARTBEAT, lease, FIELD_MANAGER);
     }
 
     @Override
@@ -69,7 +56,7 @@ public final class KubernetesAgentApi implements AgentApi, AutoCloseable {
         if (answer.code() == 404) {
             return List.of();
         }
-        requireSuccess("read " + AgentObjects.PEERS, answer);
+        connection.api().require("read " + AgentObjects.PEERS, answer);
         return parsePeers(answer.body().text("data", AgentObjects.PEERS_KEY), self);
     }
 
@@ -98,38 +85,42 @@ public final class KubernetesAgentApi implements AgentApi, AutoCloseable {
         object.withObject("/data")
                 .put(AgentObjects.LATENCY_KEY, Json.array(report.latency()).toString())
                 .put(AgentObjects.UNREACHABLE_KEY, Json.array(report.unreachable()).toString());
-        apply("api/v1", AgentObjects.REPORT, object);
+        apply("api/v1", AgentObjects.REPORT, object, FIELD_MANAGER);
     }
 
-    private void apply(String prefix, ResourceKey key, ObjectNode object) {
-        String path = path(prefix, key) + "/" + key.name() + APPLY;
-        Document content = Document.owning(object);
+    /** Writes the status as a field manager of its own, so that the probe results stay. */
+    void writeStatus(AgentStatus status) {
+        ObjectNode object = object("v1", "ConfigMap", AgentObjects.REPORT);
+        object.withObject("/data").put(AgentObjects.STATUS_KEY, Json.tree(status).toString());
+        apply("api/v1", AgentObjects.REPORT, object, FIELD_MANAGER + "-status");
+    }
+
+    /** Reads the node port of the agent's Service; 0 if it has none. */
+    int readNodePort() {
         MemberApi.Answer answer =
-                connection.api().send("PATCH", path, "application/apply-patch+yaml", content);
-        if (answer.code() == 404) {
-            ObjectNode namespace =
-                    Json.mapper()
-                            .createObjectNode()
-                            .put("apiVersion", "v1")
-                            .put("kind", "Namespace");
-            namespace.withObject("/metadata").put("name", key.namespace().name());
-            connection
-                    .api()
-                    .send(
-                            "POST",
-                            "api/v1/namespaces",
-                            "application/json",
-                            Document.owning(namespace));
-            answer = connection.api().send("PATCH", path, "application/apply-patch+yaml", content);
-        }
-        requireSuccess("write " + key, answer);
+                connection
+                        .api()
+                        .get(
+                                path("api/v1", AgentObjects.SERVICE)
+                                        + "/"
+                                        + AgentObjects.SERVICE.name());
+        connection.api().require("read " + AgentObjects.SERVICE, answer);
+        return answer.body().at("spec", "ports").path(0).path("nodePort").asInt();
     }
 
-    private void requireSuccess(String what, MemberApi.Answer answer) {
-        if (!answer.isSuccess()) {
-            throw new MemberException(
-                    self, MemberException.Reason.REFUSED, what + ": " + answer.message());
-        }
+    private void apply(String prefix, ResourceKey key, ObjectNode object, String manager) {
+        String path = path(prefix, key) + "/" + key.name() + "?force=true&fieldManager=" + manager;
+        connection
+                .api()
+                .require(
+                        "write " + key,
+                        connection
+                                .api()
+                                .send(
+                                        "PATCH",
+                                        path,
+                                        "application/apply-patch+yaml",
+                                        Document.owning(object)));
     }
 
     private static String path(String prefix, ResourceKey key) {
@@ -151,11 +142,5 @@ public final class KubernetesAgentApi implements AgentApi, AutoCloseable {
         return java.time.format.DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'")
                 .withZone(java.time.ZoneOffset.UTC)
                 .format(micros);
-    }
-
-    @Override
-    public void close() {
-        connection.close();
-        clients.close();
     }
 }

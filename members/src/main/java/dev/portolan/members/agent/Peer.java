@@ -1,17 +1,48 @@
 package dev.portolan.members.agent;
 
+import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+
+import java.util.Optional;
 
 /**
- * Another member's gateway, one entry of {@code peers.json}.
+ * A probe target in another member: one entry of {@code peers.json}.
  *
  * @param address an IP address
- * @param port that answers {@code GET /healthz}
+ * @param port an HTTP port; any answer to {@code GET /healthz} counts
+ * @param agent true if the target is the member's agent, false if it is its gateway
  */
-public record Peer(ClusterName name, String address, int port) {
+public record Peer(ClusterName name, String address, int port, boolean agent) {
     public Peer {
         if (port < 1 || port > 65_535) {
             throw new IllegalArgumentException(name + ": port must be 1 to 65535, not " + port);
         }
+    }
+
+    /** Creates the target for a gateway. */
+    public Peer(ClusterName name, String address, int port) {
+        this(name, address, port, false);
+    }
+
+    /**
+     * Returns a member's gateway, or else its agent. A dead agent in a Ready member is no target:
+     * its silence says nothing about the network.
+     */
+    public static Optional<Peer> of(MemberCluster member) {
+        return member.spec()
+                .gateway()
+                .map(gateway -> new Peer(member.name(), gateway.address(), gateway.port()))
+                .or(() ->
+                        member.status()
+                                .agent()
+                                .filter(_ -> member.isAgentReady() || !member.isReady())
+                                .map(AgentStatus::probe)
+                                .map(probe ->
+                                        new Peer(
+                                                member.name(),
+                                                probe.address(),
+                                                probe.port(),
+                                                true)));
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * keys {@code token} or {@code tls.crt} and {@code tls.key}, and {@code ca.crt}, or {@code
  * kubeconfig} alone. Pure.
  */
-record MemberAccess(String endpoint, MemberCredentials credentials) {
+public record MemberAccess(String endpoint, MemberCredentials credentials) {
     private static final String KUBECONFIG = "kubeconfig";
     private static final String TOKEN = "token";
     private static final String CERTIFICATE = "tls.crt";
@@ -31,6 +31,16 @@ record MemberAccess(String endpoint, MemberCredentials credentials) {
      *     value
      */
     record Unusable(MemberDirectory.Reason reason, String message) implements Reading {}
+
+    /**
+     * @throws IllegalArgumentException naming the key of the Secret that is unusable
+     */
+    public static MemberAccess of(MemberCluster.Spec spec, Document secret) {
+        return switch (read(spec, secret)) {
+            case Usable(MemberAccess access) -> access;
+            case Unusable unusable -> throw new IllegalArgumentException(unusable.message());
+        };
+    }
 
     /** Reads the Secret as {@code spec} needs it. */
     static Reading read(MemberCluster.Spec spec, Document secret) {

@@ -84,6 +84,20 @@ public final class MemberApi {
         return exchange(method, path, "application/json", contentType, body);
     }
 
+    /**
+     * Returns the body of a successful answer.
+     *
+     * @param action names the request in the error, such as {@code read secrets/x}
+     * @throws MemberException REFUSED, with the member's own words
+     */
+    public Document require(String action, Answer answer) {
+        if (!answer.isSuccess()) {
+            throw new MemberException(
+                    member, MemberException.Reason.REFUSED, action + ": " + answer.message());
+        }
+        return answer.body();
+    }
+
     private Answer exchange(
             String method,
             String path,

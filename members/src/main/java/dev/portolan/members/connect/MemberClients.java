@@ -1,5 +1,6 @@
 package dev.portolan.members.connect;
 
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -62,18 +63,49 @@ public final class MemberClients implements AutoCloseable {
         factory = new BoundFactory(vertx, source, requestTimeout.multipliedBy(SILENT_REQUESTS));
     }
 
-    /** A client for one member; the caller closes it. Nothing is sent yet. */
+    /** The shared Vert.x, for other connections that end with the clients. */
+    public Vertx vertx() {
+        return vertx;
+    }
+
+    /** Returns a client for one member; the caller closes it. Nothing is sent yet. */
     public KubernetesClient open(String endpoint, MemberCredentials credentials) {
-        var config =
-                new ConfigBuilder()
-                        .withAutoConfigure(false)
-                        .withMasterUrl(endpoint)
+        return open(config(endpoint, credentials).build());
+    }
+
+    /** Returns a client whose connections pass through a tunnel. */
+    KubernetesClient open(String endpoint, MemberCredentials credentials, TunnelProxy proxy) {
+        return open(
+                config(endpoint, credentials)
+                        .withHttpsProxy("http://127.0.0.1:" + proxy.port())
+                        .withProxyUsername(proxy.user())
+                        .withProxyPassword(proxy.password())
+                        .build());
+    }
+
+    /**
+     * Returns a client for a local configuration: a user's kubeconfig, or a pod's ServiceAccount.
+     * It may read files and run credential plugins, so it must never come from a stored object.
+     */
+    public KubernetesClient open(Config local) {
+        Config config =
+                new ConfigBuilder(local)
                         .withConnectionTimeout((int) requestTimeout.toMillis())
                         .withRequestTimeout((int) requestTimeout.toMillis())
                         .withRequestRetryBackoffLimit(0)
                         .withWatchReconnectInterval(200)
                         .withOnlyHttpWatches(true)
-                        .withUserAgent("portolan");
+                        .withUserAgent("portolan")
+                        .build();
+        return new KubernetesClientBuilder()
+                .withConfig(config)
+                .withHttpClientFactory(factory)
+                .withTaskExecutor(tasks)
+                .build();
+    }
+
+    private static ConfigBuilder config(String endpoint, MemberCredentials credentials) {
+        var config = new ConfigBuilder().withAutoConfigure(false).withMasterUrl(endpoint);
         credentials.authority().ifPresent(pem -> config.withCaCertData(Base64Text.encode(pem)));
         credentials.token().ifPresent(config::withOauthToken);
         credentials
@@ -86,11 +118,7 @@ public final class MemberClients implements AutoCloseable {
                         config.withClientCertData(Base64Text.encode(client.certificate()))
                                 .withClientKeyData(Base64Text.encode(client.key()))
                                 .withClientKeyAlgo(client.keyAlgorithm()));
-        return new KubernetesClientBuilder()
-                .withConfig(config.build())
-                .withHttpClientFactory(factory)
-                .withTaskExecutor(tasks)
-                .build();
+        return config;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.portolan.members.connect;
 
 import dev.portolan.members.MembersOptions;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.cluster.MemberPort;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A connection for every MemberCluster, opened when the object or its Secret appears or changes,
@@ -38,13 +40,19 @@ public final class MemberDirectory implements MemberPort, AutoCloseable {
 
     private final ResourceStore store;
     private final MemberClients clients;
+    private final Function<ClusterName, TunnelProxy> tunnels;
     private final MembersOptions options;
     private final ConcurrentSkipListMap<ClusterName, Entry> entries = new ConcurrentSkipListMap<>();
 
     /**
      * The directory of the members in {@code store}; it is empty until the first {@link #refresh}.
      */
-    public MemberDirectory(ResourceStore store, MemberClients clients, MembersOptions options) {
+    public MemberDirectory(
+            ResourceStore store,
+            MemberClients clients,
+            Function<ClusterName, TunnelProxy> tunnels,
+            MembersOptions options) {
+        this.tunnels = tunnels;
         this.store = store;
         this.clients = clients;
         this.options = options;
@@ -69,6 +77,7 @@ public final class MemberDirectory implements MemberPort, AutoCloseable {
 
     /** What is wrong where there is no connection. */
     public enum Reason {
+        AwaitingAgent,
         CredentialsInvalid,
         KubeconfigInvalid
     }
@@ -125,6 +134,14 @@ public final class MemberDirectory implements MemberPort, AutoCloseable {
                                 + " does not exist",
                         origin);
             }
+            boolean pull = spec.mode() == ConnectionMode.Pull;
+            if (pull && !new SecretKeys(secret.get().content()).has(MemberToken.TOKEN_KEY)) {
+                return new Unusable(
+                        Reason.AwaitingAgent,
+                        "the agent has not registered yet; if this lasts, read `kubectl -n"
+                                + " portolan-system logs deployment/portolan-agent` in the member",
+                        origin);
+            }
             return switch (MemberAccess.read(spec, secret.get().content())) {
                 case MemberAccess.Unusable(Reason reason, String message) ->
                         new Unusable(reason, message, origin);
@@ -132,7 +149,13 @@ public final class MemberDirectory implements MemberPort, AutoCloseable {
                         new Open(
                                 new MemberConnection(
                                         name,
-                                        clients.open(access.endpoint(), access.credentials()),
+                                        pull
+                                                ? clients.open(
+                                                        access.endpoint(),
+                                                        access.credentials(),
+                                                        tunnels.apply(name))
+                                                : clients.open(
+                                                        access.endpoint(), access.credentials()),
                                         options.requestTimeout()),
                                 origin);
             };

@@ -22,6 +22,7 @@ record Origin(String digest) {
         String parts =
                 member.at("spec", "endpoint")
                         + " "
+                        + member.at("spec", "mode")
                         + member.at("spec", "credentialsRef")
                         + secret.map(found -> " " + found.at("data") + " " + found.at("stringData"))
                                 .orElse("");

@@ -1,13 +1,30 @@
 package dev.portolan.members.connect;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a Secret holds under its keys, decoded. Pure. */
-record SecretKeys(Document secret) {
+/** The decoded values of a Secret. Pure. */
+public record SecretKeys(Document secret) {
+    /** Returns a new Secret with these values. */
+    public static Document create(ResourceKey key, Map<String, String> values) {
+        Document empty =
+                Document.empty()
+                        .edit(root ->
+                                root.put("apiVersion", "v1")
+                                        .put("kind", "Secret")
+                                        .withObject("/metadata")
+                                        .put("name", key.name())
+                                        .put("namespace", key.namespace().name()));
+        return new SecretKeys(empty).with(values);
+    }
+
     /** {@code Secret NAMESPACE/NAME}, as messages begin. */
     String name() {
         return "Secret " + secret.namespace() + "/" + secret.name();
@@ -21,12 +38,23 @@ record SecretKeys(Document secret) {
     /**
      * @throws IllegalArgumentException when the value is not base64
      */
-    Optional<String> value(String key) {
+    public Optional<String> value(String key) {
         Optional<String> plain = secret.optionalText("stringData", key);
         return plain.isPresent()
                 ? plain
                 : secret.optionalText("data", key)
                         .map(encoded -> Base64Text.decode(where(key), encoded));
+    }
+
+    /** Returns the Secret with these values set, and its other values unchanged. */
+    public Document with(Map<String, String> values) {
+        return secret.edit(root ->
+                values.forEach((key, value) -> {
+                    root.withObject("/data").put(key, Base64Text.encode(value));
+                    if (root.get("stringData") instanceof ObjectNode plain) {
+                        plain.remove(key);
+                    }
+                }));
     }
 
     boolean has(String key) {

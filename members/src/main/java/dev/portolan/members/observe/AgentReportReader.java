@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.AgentReport;
+import dev.portolan.model.cluster.AgentStatus;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.resource.Document;
@@ -12,6 +13,7 @@ import dev.portolan.model.resource.Json;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Parses and validates the agent's report ConfigMap. Pure. */
 final class AgentReportReader {
@@ -41,7 +43,11 @@ final class AgentReportReader {
             for (JsonNode entry : entries(configMap, AgentObjects.UNREACHABLE_KEY)) {
                 unreachable.add(Json.read(entry, ClusterName.class));
             }
-            return new Result(new AgentReport(samples, unreachable), problem);
+            Optional<AgentStatus> agent =
+                    configMap
+                            .optionalText("data", AgentObjects.STATUS_KEY)
+                            .map(json -> Document.parse(json).read(AgentStatus.class));
+            return new Result(new AgentReport(samples, unreachable, agent), problem);
         } catch (JsonProcessingException | RuntimeException e) {
             return new Result(
                     AgentReport.NOTHING, "the agent's report does not parse: " + e.getMessage());

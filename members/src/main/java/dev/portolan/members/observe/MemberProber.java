@@ -7,6 +7,7 @@ import dev.portolan.members.apply.TemplateTypes;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.Signal;
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
@@ -47,6 +48,7 @@ public final class MemberProber implements AutoCloseable {
     private final MemberConnection connection;
     private final FleetBoard board;
     private final MemberObserver observer;
+    private final IdentityClaims identities;
     private final MembersOptions options;
     private final InstantSource clock;
     private final Supplier<Optional<MemberCluster>> stored;
@@ -58,6 +60,7 @@ public final class MemberProber implements AutoCloseable {
     private final AtomicBoolean definitionsChanged = new AtomicBoolean();
 
     private Instant discoveryDue = Instant.MIN;
+    private boolean identified;
 
     /**
      * @param stored reads the MemberCluster from the local store
@@ -67,6 +70,7 @@ public final class MemberProber implements AutoCloseable {
             MemberConnection connection,
             FleetBoard board,
             MemberObserver observer,
+            IdentityClaims identities,
             MembersOptions options,
             InstantSource clock,
             Supplier<Optional<MemberCluster>> stored,
@@ -74,6 +78,7 @@ public final class MemberProber implements AutoCloseable {
         this.connection = connection;
         this.board = board;
         this.observer = observer;
+        this.identities = identities;
         this.options = options;
         this.clock = clock;
         this.stored = stored;
@@ -135,12 +140,13 @@ public final class MemberProber implements AutoCloseable {
             watches.close();
             observer.disconnect();
             heartbeats.reset();
+            identified = false;
             discoveryDue = Instant.MIN;
         }
         return now;
     }
 
-    private Optional<ProbeFailure> askApi() {
+    private Optional<ProbeFailure> askApi() throws InterruptedException {
         try {
             MemberApi.Answer answer = connection.api().get(LEASE_PATH);
             boolean found = answer.isSuccess() && answer.body().kind().equals("Lease");
@@ -151,11 +157,32 @@ public final class MemberProber implements AutoCloseable {
             boolean agentWasReady = heartbeats.health().isReady();
             heartbeats.read(renewTime(answer.body()), clock.instant());
             discoverIfDue(!agentWasReady && heartbeats.health().isReady());
-            startWatches();
-            return Optional.empty();
+            Optional<ProbeFailure> duplicate = identified ? Optional.empty() : identify();
+            identified = duplicate.isEmpty();
+            if (identified) {
+                startWatches();
+            }
+            return duplicate;
         } catch (MemberException e) {
             return Optional.of(ProbeFailure.of(e));
         }
+    }
+
+    /** Runs before the watches start, so a duplicate reports no capacity and gets no writes. */
+    private Optional<ProbeFailure> identify() throws InterruptedException {
+        Optional<String> id = ClusterIdentities.read(connection);
+        ClusterName holder =
+                id.isEmpty()
+                        ? connection.member()
+                        : identities.claim(connection.member(), id.get());
+        return holder.equals(connection.member())
+                ? Optional.empty()
+                : Optional.of(
+                        new ProbeFailure(
+                                ProbeFailure.Reason.DuplicateCluster,
+                                "this cluster is already the member "
+                                        + holder
+                                        + " (the same UID of kube-system)"));
     }
 
     private Optional<Instant> renewTime(Document lease) {
@@ -223,7 +250,8 @@ public final class MemberProber implements AutoCloseable {
                                             LatencyJitter.filter(
                                                     view.report().latency(),
                                                     read.report().latency()),
-                                            read.report().unreachable())));
+                                            read.report().unreachable(),
+                                            read.report().agent())));
         }
     }
 

@@ -31,6 +31,8 @@ record ProbeFailure(Reason reason, String detail) {
         CredentialsInvalid(
                 Contact.REFUSING,
                 "run `portolan join` again, or update the Secret in spec.credentialsRef"),
+        DuplicateCluster(
+                Contact.REFUSING, "delete this MemberCluster, or point it at another cluster"),
         Forbidden(Contact.REFUSING, "grant the missing right, or run `portolan join` again");
 
         final Contact contact;
@@ -80,7 +82,9 @@ record ProbeFailure(Reason reason, String detail) {
 
     /** Returns true if only a change of credentials or rights ends the failure. */
     boolean isAboutAccess() {
-        return reason == Reason.CredentialsInvalid || reason == Reason.Forbidden;
+        return reason == Reason.CredentialsInvalid
+                || reason == Reason.Forbidden
+                || reason == Reason.DuplicateCluster;
     }
 
     /** The condition's message: the detail and the remedy. */

@@ -1,6 +1,7 @@
 package dev.portolan.members.report;
 
 import dev.portolan.members.agent.AgentReport;
+import dev.portolan.members.observe.AgentHealth;
 import dev.portolan.members.observe.Inventory;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.model.cluster.ClusterName;
@@ -71,6 +72,10 @@ final class ClusterStatus {
                         ? before.heartbeat()
                         : view.health().agent().heartbeat().or(before::heartbeat),
                 unreachable(before, view),
+                before.clusterId(),
+                view.health().agent().reason() == AgentHealth.Reason.NoAgent
+                        ? Optional.empty()
+                        : view.report().agent().or(before::agent),
                 inventory.map(Inventory::nodePools).orElse(before.nodePools()));
     }
 

@@ -9,6 +9,8 @@ import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.LatencySample;
 import dev.portolan.model.cluster.MemberException;
 
+import io.vertx.core.Vertx;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -35,6 +38,8 @@ class MemberAgentIT {
     private final FakeApi api = new FakeApi();
     private final Semaphore running = new Semaphore(1);
     private volatile Duration delay = Duration.ofMillis(20);
+    private volatile boolean closesConnections;
+    private final Vertx vertx = Vertx.vertx();
     private HttpServer gateway;
     private MemberAgent agent;
 
@@ -51,7 +56,11 @@ class MemberAgentIT {
                         connections.incrementAndGet();
                     }
                     pause(delay);
-                    exchange.sendResponseHeaders(200, 2);
+                    if (closesConnections) {
+                        exchange.getResponseHeaders().set("Connection", "close");
+                    }
+                    exchange.sendResponseHeaders(200, 0); // chunked
+
                     exchange.getResponseBody()
                             .write("ok".getBytes(java.nio.charset.StandardCharsets.UTF_8));
                     exchange.close();
@@ -67,17 +76,17 @@ class MemberAgentIT {
                 MemberAgent.start(
                         new ClusterName("fra"),
                         api,
-                        Dialer.boundTo(InetAddress.getByName("127.0.0.9")),
+                        new PeerProbe(vertx, Optional.of(InetAddress.ofLiteral("127.0.0.9")), SOON),
                         gate,
                         AgentPace.DEMO,
-                        InstantSource.system(),
-                        System::nanoTime);
+                        InstantSource.system());
     }
 
     @AfterEach
     void stop() {
         running.release(10);
         agent.close();
+        vertx.close().await();
         gateway.stop(0);
     }
 
@@ -89,6 +98,26 @@ class MemberAgentIT {
         assertThat(api.latency.getFirst().p50Millis()).isBetween(20.0, 200.0);
         assertThat(sources).containsExactly("127.0.0.9");
         assertThat(connections).hasValue(1);
+    }
+
+    @Test
+    void reachesAGatewayThatClosesEveryConnection() {
+        closesConnections = true;
+        var probe = new PeerProbe(vertx, Optional.empty(), SOON);
+        for (int i = 0; i < 3; i++) {
+            assertThat(probe.measure(api.peers.getFirst()).await())
+                    .isInstanceOf(AgentStep.Measured.class);
+        }
+        assertThat(connections).hasValueGreaterThanOrEqualTo(3);
+    }
+
+    @Test
+    void aRefusedConnectionCountsAgainstAGatewayButNotAgainstARestartingAgent() {
+        var probe = new PeerProbe(vertx, Optional.empty(), SOON);
+        assertThat(probe.measure(new Peer(LON, "127.0.0.1", 1, false)).await())
+                .isEqualTo(new AgentStep.ProbeFailed(LON));
+        assertThat(probe.measure(new Peer(LON, "127.0.0.1", 1, true)).await())
+                .isEqualTo(new AgentStep.ProbeInconclusive(LON));
     }
 
     @Test

@@ -66,7 +66,7 @@ class MemberProberIT {
                                             new Reply(
                                                     200,
                                                     "{'groups': [{'versions': [{'groupVersion':"
-                                                        + " 'metrics/v1'}]}]}");
+                                                            + " 'metrics/v1'}]}]}");
                                     case "/apis/metrics/v1" ->
                                             new Reply(503, "service unavailable");
                                     default -> emptyCluster(path);
@@ -85,12 +85,12 @@ class MemberProberIT {
                                             new Reply(
                                                     200,
                                                     "{'groupVersion': 'v1', 'resources': [{'name':"
-                                                        + " 'pods', 'kind': 'Pod'}]}");
+                                                            + " 'pods', 'kind': 'Pod'}]}");
                                     case "/api/v1/pods" ->
                                             new Reply(
                                                     403,
                                                     "{'apiVersion': 'v1', 'kind': 'Status', 'code':"
-                                                        + " 403, 'message': 'not you'}");
+                                                            + " 403, 'message': 'not you'}");
                                     default -> emptyCluster(path);
                                 },
                         "Forbidden");
@@ -131,6 +131,7 @@ class MemberProberIT {
                                 connection,
                                 board,
                                 observer,
+                                (member, _) -> member,
                                 MembersOptions.DEMO,
                                 clock,
                                 Optional::empty,

@@ -64,7 +64,8 @@ public record MemberCluster(
             List<String> networks,
             Optional<Double> costPerCoreHour,
             Optional<Double> carbonIntensity,
-            String podNetwork) {
+            String podNetwork,
+            ConnectionMode mode) {
         public Spec {
             endpoint = endpoint == null ? "" : endpoint;
             credentialsRef = credentialsRef == null ? Optional.empty() : credentialsRef;
@@ -83,9 +84,10 @@ public record MemberCluster(
             costPerCoreHour = notNegative("costPerCoreHour", costPerCoreHour);
             carbonIntensity = notNegative("carbonIntensity", carbonIntensity);
             podNetwork = podNetwork == null ? "" : podNetwork;
+            mode = mode == null ? ConnectionMode.Push : mode;
         }
 
-        /** Of which nobody says what it costs. */
+        /** Creates the spec of a member in push mode, without cost or pod network. */
         public Spec(
                 String endpoint,
                 Optional<SecretReference> credentialsRef,
@@ -108,7 +110,8 @@ public record MemberCluster(
                     networks,
                     Optional.empty(),
                     Optional.empty(),
-                    "");
+                    "",
+                    ConnectionMode.Push);
         }
 
         private static Optional<Double> notNegative(String name, Optional<Double> value) {
@@ -124,7 +127,11 @@ public record MemberCluster(
     }
 
     /** Names a Secret. */
-    public record SecretReference(Namespace namespace, String name) {}
+    public record SecretReference(Namespace namespace, String name) {
+        public ResourceKey key() {
+            return new ResourceKey(ResourceType.SECRETS, namespace, name);
+        }
+    }
 
     /**
      * What the system has seen.
@@ -138,6 +145,9 @@ public record MemberCluster(
      * @param latency measured from inside this member to the others
      * @param heartbeat the agent's latest heartbeat when {@code AgentReady} was last decided
      * @param unreachable members whose gateways do not answer this one's probes
+     * @param clusterId the UID of the member's namespace {@code kube-system}; empty until it is
+     *     read
+     * @param agent empty without an agent
      * @param nodePools the labels and taints of its nodes, ready or not
      */
     public record Status(
@@ -151,6 +161,8 @@ public record MemberCluster(
             List<LatencySample> latency,
             Optional<Instant> heartbeat,
             List<ClusterName> unreachable,
+            String clusterId,
+            Optional<AgentStatus> agent,
             List<NodePool> nodePools) {
         public static final Status UNKNOWN =
                 new Status(
@@ -175,10 +187,12 @@ public record MemberCluster(
             latency = Json.listOrEmpty(latency);
             heartbeat = heartbeat == null ? Optional.empty() : heartbeat;
             unreachable = Json.listOrEmpty(unreachable);
+            clusterId = clusterId == null ? "" : clusterId;
+            agent = agent == null ? Optional.empty() : agent;
             nodePools = Json.listOrEmpty(nodePools);
         }
 
-        /** Of a member that reaches all others. */
+        /** Creates the status of a member that reaches all others and has no agent status. */
         public Status(
                 List<Condition> conditions,
                 String kubernetesVersion,
@@ -200,6 +214,8 @@ public record MemberCluster(
                     latency,
                     heartbeat,
                     List.of(),
+                    "",
+                    Optional.empty(),
                     List.of());
         }
 

@@ -37,6 +37,7 @@ spec:
               type: object
               description: How to reach the cluster and what it is; written by its operator.
               properties:
+                mode: {type: string, enum: [Push, Pull], description: "Push (default): the control cluster connects to the API server. Pull: the agent connects to the control cluster."}
                 endpoint:
                   type: string
                   pattern: "^https?://[^/]+/?$"
@@ -100,6 +101,18 @@ spec:
                   type: object
                   description: Replicas of workloads that another federation left in the cluster, by NAMESPACE/NAME-KIND. The annotation portolan.dev/adopt lets this federation take them over.
                   additionalProperties: {type: integer}
+                clusterId: {type: string, description: The UID of the cluster's namespace kube-system. A cluster can be a member only once.}
+                agent:
+                  type: object
+                  description: The agent's report on itself.
+                  properties:
+                    probe:
+                      type: object
+                      description: The address at which the agent answers other members' latency probes.
+                      properties:
+                        address: {type: string, description: An IP address.}
+                        port: {type: integer, format: int32, description: An HTTP port.}
+                    dnsError: {type: string, description: The reason why clusterset.local does not resolve in the agent's pod; absent if it resolves.}
                 kubernetesVersion: {type: string, description: As its API server gives it.}
                 apis:
                   type: array

@@ -1,0 +1,148 @@
+package dev.portolan.daemon.command;
+
+import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.members.agent.AgentGate;
+import dev.portolan.members.agent.AgentPace;
+import dev.portolan.members.agent.AgentSelfCheck;
+import dev.portolan.members.agent.KubernetesAgentApi;
+import dev.portolan.members.agent.MemberAgent;
+import dev.portolan.members.agent.PeerProbe;
+import dev.portolan.members.connect.Futures;
+import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.pull.PullAgent;
+import dev.portolan.members.pull.PullOptions;
+import dev.portolan.model.cluster.ClusterName;
+
+import io.fabric8.kubernetes.client.Config;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerOptions;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+
+/** {@code portolan agent}: the process that {@code portolan join} runs in a pod of each member. */
+@Command(
+        name = "agent",
+        description =
+                "Runs a member's agent: heartbeat, latency probes and, in pull mode, the tunnel."
+                        + " `portolan join` installs it.")
+public final class AgentCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = AgentPace.DEFAULTS.requestTimeout();
+    private static final int PROBE_IDLE_SECONDS = 30;
+
+    @Option(
+            names = "--member",
+            required = true,
+            paramLabel = "NAME",
+            description = "The name of this cluster in the federation.")
+    private ClusterName member;
+
+    @Option(
+            names = "--node-address",
+            required = true,
+            paramLabel = "IP",
+            description = "The address at which other members reach this pod's node.")
+    private String nodeAddress;
+
+    @Option(
+            names = "--probe-port",
+            paramLabel = "PORT",
+            description = "The port that answers probes (default: ${DEFAULT-VALUE}).")
+    private int probePort = 8080;
+
+    @Option(
+            names = "--control",
+            paramLabel = "URL",
+            description = "The API of a control node; repeat it for each. Turns on pull mode.")
+    private List<URI> controlNodes = new ArrayList<>();
+
+    @Option(
+            names = "--control-ca",
+            paramLabel = "FILE",
+            description =
+                    "The control cluster's certificate authority (default: ${DEFAULT-VALUE}).")
+    private Path controlAuthority = Path.of("/etc/portolan/control-ca.crt");
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
+            throw new ClientException(
+                    "the agent runs in a pod of its member; install it with `portolan join`");
+        }
+        try (var lifecycle = new Lifecycle()) {
+            run(lifecycle, Config.autoConfigure(null));
+            return 1;
+        } catch (IOException e) {
+            throw new ClientException("the agent cannot start", e);
+        }
+    }
+
+    /** Returns or throws when a loop has died, so that the kubelet restarts the agent. */
+    private void run(Lifecycle lifecycle, Config inCluster)
+            throws IOException, InterruptedException, ExecutionException {
+        InstantSource clock = InstantSource.system();
+        MemberClients clients = lifecycle.add("clients", new MemberClients(TIMEOUT));
+        Vertx vertx = clients.vertx();
+        var connection = new MemberConnection(member, clients.open(inCluster), TIMEOUT);
+        var api = new KubernetesAgentApi(connection);
+        answerProbes(vertx);
+        lifecycle.add(
+                "agent",
+                MemberAgent.start(
+                        member,
+                        api,
+                        new PeerProbe(vertx, Optional.empty(), TIMEOUT),
+                        AgentGate.OPEN,
+                        AgentPace.DEFAULTS,
+                        clock));
+
+        var loops = new ExecutorCompletionService<Boolean>(Thread::startVirtualThread);
+        var _ =
+                loops.submit(() -> {
+                    new AgentSelfCheck(api, vertx, nodeAddress).run();
+                    return true;
+                });
+        if (!controlNodes.isEmpty()) {
+            var options =
+                    new PullOptions(
+                            controlNodes,
+                            Files.readString(controlAuthority),
+                            URI.create(inCluster.getMasterUrl()),
+                            Files.readString(Path.of(inCluster.getCaCertFile())));
+            var _ =
+                    loops.submit(() -> {
+                        new PullAgent(connection, options, vertx, clock).run();
+                        return true;
+                    });
+        }
+        loops.take().get();
+    }
+
+    /** Answers even while the API server is down: that shows the peers that pods still run here. */
+    private void answerProbes(Vertx vertx) throws IOException, InterruptedException {
+        var options =
+                new HttpServerOptions()
+                        .setIdleTimeout(PROBE_IDLE_SECONDS)
+                        .setHttp2ClearTextEnabled(false);
+        Futures.await(
+                vertx.createHttpServer(options)
+                        .requestHandler(request -> request.response().end("ok"))
+                        .listen(probePort),
+                Duration.ofMinutes(1));
+    }
+}

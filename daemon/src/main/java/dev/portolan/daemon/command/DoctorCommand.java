@@ -1,0 +1,92 @@
+package dev.portolan.daemon.command;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.join.ClusterClient;
+import dev.portolan.daemon.join.Doctor;
+import dev.portolan.daemon.join.Finding;
+import dev.portolan.daemon.join.MemberRegistry;
+import dev.portolan.model.cluster.ClusterName;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Gatherers;
+
+/** {@code portolan doctor [NAME]}: checks members, and says how to fix each finding. */
+@Command(
+        name = "doctor",
+        description =
+                "Checks RBAC, CRDs, clocks, DNS from a pod and reachability between members. Exits"
+                        + " with 1 if a check fails.")
+public final class DoctorCommand implements Callable<Integer> {
+    private static final int CONCURRENT_MEMBERS = 8;
+
+    @Spec private CommandSpec spec;
+    @Mixin private ServerOptions server;
+
+    @Mixin private MemberAccessOptions access;
+    @Mixin private OutputOptions output;
+
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            description = "The member to check (default: all).")
+    private Optional<ClusterName> name = Optional.empty();
+
+    @Override
+    public Integer call() {
+        if (access.isGiven() && name.isEmpty()) {
+            throw new ClientException(
+                    "--member-kubeconfig needs the member's name: portolan doctor NAME"
+                            + " --member-kubeconfig FILE");
+        }
+        Map<String, List<Finding>> findings = new TreeMap<>();
+        try (var control = new ControlClient(server.kubeconfig());
+                ClusterClient admin = name.flatMap(access::open).orElse(null)) {
+            var registry = new MemberRegistry(control);
+            var doctor = new Doctor(registry);
+            name.map(registry::require).map(List::of).orElseGet(registry::members).stream()
+                    .gather(
+                            Gatherers.mapConcurrent(
+                                    CONCURRENT_MEMBERS,
+                                    member ->
+                                            Map.of(
+                                                    member.name().value(),
+                                                    doctor.examine(
+                                                            member, Optional.ofNullable(admin)))))
+                    .forEach(findings::putAll);
+        }
+        spec.commandLine().getOut().println(output.render(findings, text(findings)));
+        return findings.values().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(finding -> finding.result() == Finding.Result.FAILED)
+                ? 1
+                : 0;
+    }
+
+    private static String text(Map<String, List<Finding>> findings) {
+        StringBuilder text =
+                new StringBuilder(findings.isEmpty() ? FederationStatus.NO_MEMBERS : "");
+        findings.forEach((member, ofMember) -> {
+            List<List<String>> rows = new ArrayList<>();
+            for (Finding finding : ofMember) {
+                rows.add(List.of(finding.result().name(), finding.check(), finding.message()));
+                if (!finding.fix().isEmpty()) {
+                    rows.add(List.of("", "", "fix: " + finding.fix()));
+                }
+            }
+            text.append(member).append('\n').append(ExplainReport.table(rows));
+        });
+        return text.toString();
+    }
+}

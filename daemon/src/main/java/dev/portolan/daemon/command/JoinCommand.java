@@ -1,0 +1,100 @@
+package dev.portolan.daemon.command;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.join.ClusterClient;
+import dev.portolan.daemon.join.Join;
+import dev.portolan.daemon.join.JoinOptions;
+import dev.portolan.daemon.join.MemberRegistry;
+import dev.portolan.model.cluster.ClusterName;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** {@code portolan join NAME --member-kubeconfig FILE}: makes a Kubernetes cluster a member. */
+@Command(
+        name = "join",
+        sortOptions = false,
+        description =
+                "Adds a Kubernetes cluster to the federation, and waits until it is Ready. Run it"
+                        + " again to finish, repair or upgrade a member.")
+public final class JoinCommand implements Callable<Integer> {
+    /** The cluster that a dry run prints objects for. */
+    enum Side {
+        MEMBER,
+        CONTROL
+    }
+
+    /** The output formats of a dry run. */
+    enum Format {
+        YAML
+    }
+
+    @Spec private CommandSpec spec;
+    @Mixin private ServerOptions server;
+
+    @Mixin private MemberAccessOptions access;
+    @Mixin private JoinOptions options;
+
+    @Parameters(paramLabel = "NAME", description = "The member's name, a DNS label.")
+    private ClusterName name;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "The time to wait for the member (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = 300;
+
+    @Option(names = "--dry-run", description = "Prints the objects instead of applying them.")
+    private boolean dryRun;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "yaml",
+            description = "The format of a dry run.")
+    private Optional<Format> format = Optional.empty();
+
+    @Option(
+            names = "--only",
+            paramLabel = "member|control",
+            description = "Limits a dry run to the objects of one cluster.")
+    private Optional<Side> only = Optional.empty();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (!dryRun && (format.isPresent() || only.isPresent())) {
+            throw new ClientException("--output and --only need --dry-run");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        Kubeconfig config = server.kubeconfig();
+        try (var control = new ControlClient(config);
+                ClusterClient cluster =
+                        access.open(name)
+                                .orElseThrow(() ->
+                                        new ClientException(
+                                                "name the cluster's kubeconfig with"
+                                                        + " --member-kubeconfig FILE"))) {
+            var join = new Join(new MemberRegistry(control), config, cluster, options);
+            if (dryRun) {
+                for (Side side : only.map(List::of).orElse(List.of(Side.values()))) {
+                    out.print(side == Side.MEMBER ? join.memberYaml() : join.controlYaml());
+                }
+            } else {
+                join.run(Duration.ofSeconds(timeoutSeconds), out::println);
+            }
+        }
+        out.flush();
+        return 0;
+    }
+}

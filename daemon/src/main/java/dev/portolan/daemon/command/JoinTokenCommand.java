@@ -1,0 +1,68 @@
+package dev.portolan.daemon.command;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.join.ManifestYaml;
+import dev.portolan.daemon.join.MemberRegistry;
+import dev.portolan.members.pull.JoinToken;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.MemberCluster;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** {@code portolan join-token NAME}: lets an agent register without access to its cluster. */
+@Command(
+        name = "join-token",
+        description =
+                "Prints a Secret with a single-use token, with which the agent of a member in pull"
+                        + " mode registers.")
+public final class JoinTokenCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private ServerOptions server;
+
+    @Parameters(paramLabel = "NAME", description = "The member.")
+    private ClusterName name;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "SECONDS",
+            description = "The token's lifetime (default: ${DEFAULT-VALUE}).")
+    private int ttlSeconds = 3600;
+
+    @Override
+    public Integer call() {
+        if (ttlSeconds < 1) {
+            throw new ClientException("--ttl must be at least 1 second");
+        }
+        try (var control = new ControlClient(server.kubeconfig())) {
+            var registry = new MemberRegistry(control);
+            MemberCluster.Spec member = registry.require(name).spec();
+            var secret =
+                    member.credentialsRef()
+                            .filter(_ -> member.mode() == ConnectionMode.Pull)
+                            .orElseThrow(() ->
+                                    new ClientException(
+                                            "a join token needs `mode: Pull` and a credentialsRef"
+                                                    + " in the spec of "
+                                                    + name));
+            JoinToken token = registry.issueJoinToken(secret.key(), Duration.ofSeconds(ttlSeconds));
+            spec.commandLine()
+                    .getOut()
+                    .println(
+                            ManifestYaml.of(
+                                    "Apply this to " + name + " within " + ttlSeconds + " s.",
+                                    List.of(token.memberSecret())));
+        }
+        return 0;
+    }
+}

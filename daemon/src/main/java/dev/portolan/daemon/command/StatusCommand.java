@@ -1,0 +1,66 @@
+package dev.portolan.daemon.command;
+
+import dev.portolan.api.grpc.v1.ListNodesRequest;
+import dev.portolan.api.grpc.v1.NodeServiceGrpcClient;
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.GrpcCaller;
+import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.join.MemberRegistry;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** {@code portolan status}: shows the federation on one screen. */
+@Command(
+        name = "status",
+        description = "Shows the control nodes, the members, and what needs attention.")
+public final class StatusCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private ServerOptions server;
+    @Mixin private OutputOptions output;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Kubeconfig config = server.kubeconfig();
+        try (var control = new ControlClient(config)) {
+            List<MemberCluster> members = new MemberRegistry(control).members();
+            List<Placement> placements =
+                    list(control, ResourceType.PLACEMENTS).stream().map(Placement::read).toList();
+            var status =
+                    FederationStatus.of(
+                            controlNodes(config),
+                            members,
+                            placements,
+                            list(control, ResourceType.SERVICE_IMPORTS).size());
+            spec.commandLine().getOut().println(output.render(status, status.text()));
+        }
+        return 0;
+    }
+
+    /** The rest of the screen is useful also to a user who may not list the nodes. */
+    private String controlNodes(Kubeconfig config) throws InterruptedException {
+        try (var caller = new GrpcCaller(config, server.port())) {
+            return NodesReport.line(
+                    caller.call(
+                            NodeServiceGrpcClient.ListNodes,
+                            ListNodesRequest.getDefaultInstance()));
+        } catch (ClientException e) {
+            return "unknown: " + e.getMessage();
+        }
+    }
+
+    private static List<Document> list(ControlClient control, ResourceType type) {
+        return control.list(ControlClient.path(type, "v1alpha1", Namespace.NONE, ""));
+    }
+}

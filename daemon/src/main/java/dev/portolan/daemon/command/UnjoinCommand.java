@@ -1,0 +1,83 @@
+package dev.portolan.daemon.command;
+
+import dev.portolan.api.grpc.v1.DrainRequest;
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.PlacementClient;
+import dev.portolan.daemon.join.ClusterClient;
+import dev.portolan.daemon.join.MemberRegistry;
+import dev.portolan.daemon.join.Unjoin;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberCluster;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** {@code portolan unjoin NAME}: removes a member, and what the federation put there. */
+@Command(
+        name = "unjoin",
+        description =
+                "Moves a member's workloads elsewhere, removes it from the federation, and cleans"
+                        + " it up. It also works while the member is down.")
+public final class UnjoinCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private ServerOptions server;
+
+    @Mixin private MemberAccessOptions access;
+
+    @Parameters(paramLabel = "NAME", description = "The member.")
+    private ClusterName name;
+
+    @Option(
+            names = "--orphan",
+            description = "Leaves the propagated objects running, as the cluster's own.")
+    private boolean orphan;
+
+    @Option(
+            names = "--force",
+            description = "Deletes the member's workloads without waiting for replacements.")
+    private boolean force;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "The time to wait for workloads to move (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds = 600;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try (var control = new ControlClient(server.kubeconfig());
+                ClusterClient admin = access.open(name).orElse(null)) {
+            new Unjoin(
+                            name,
+                            new MemberRegistry(control),
+                            Optional.ofNullable(admin),
+                            orphan,
+                            spec.commandLine().getOut()::println)
+                    .run(member -> evacuate(member, control));
+        }
+        return 0;
+    }
+
+    private void evacuate(MemberCluster member, ControlClient control) throws InterruptedException {
+        if (orphan || force || !member.isReady()) {
+            return;
+        }
+        try (var placing = new PlacementClient(server.kubeconfig(), server.port())) {
+            var _ = placing.drain(DrainRequest.newBuilder().setCluster(name.value()).build());
+            if (!new DrainWait(name.value(), timeoutSeconds)
+                    .await(control, placing, spec.commandLine().getOut())) {
+                throw new ClientException(
+                        "%s is still a member, because workloads remain on it. Keep them with --orphan, delete them with --force, or cancel with `portolan drain --undo %s`"
+                                .formatted(name, name));
+            }
+        }
+    }
+}

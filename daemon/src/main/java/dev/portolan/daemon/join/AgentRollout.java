@@ -1,0 +1,69 @@
+package dev.portolan.daemon.join;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceType;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Explains why a member's agent is not running. */
+final class AgentRollout {
+    private AgentRollout() {}
+
+    /** Returns the obstacle in the cluster's own words; empty once the rollout is complete. */
+    static Optional<String> obstacle(ClusterClient cluster) {
+        Optional<Document> deployment = cluster.get(MemberManifests.AGENT);
+        if (deployment.isEmpty()) {
+            return Optional.of("the agent's Deployment does not exist");
+        }
+        if (isComplete(deployment.get())) {
+            return Optional.empty();
+        }
+        List<Document> pods =
+                cluster.connection()
+                        .list(
+                                ResourceType.PODS,
+                                Namespace.SYSTEM,
+                                deployment.get().textMap("spec", "selector", "matchLabels"));
+        return Stream.concat(
+                        condition(deployment.get(), "ReplicaFailure", "True"),
+                        pods.stream().flatMap(AgentRollout::problems))
+                .map(problem -> "the agent cannot start: " + problem)
+                .findFirst()
+                .or(() -> Optional.of("the agent's pod is starting"));
+    }
+
+    private static boolean isComplete(Document deployment) {
+        JsonNode status = deployment.at("status");
+        return status.path("observedGeneration").asLong()
+                        >= deployment.at("metadata", "generation").asLong()
+                && status.path("updatedReplicas").asInt() == status.path("replicas").asInt()
+                && status.path("availableReplicas").asInt() > 0;
+    }
+
+    private static Stream<String> problems(Document pod) {
+        Stream<String> containers =
+                pod.items("status", "containerStatuses").stream()
+                        .map(container -> container.at("/state/waiting"))
+                        .filter(waiting -> waiting.has("message"))
+                        .map(waiting ->
+                                waiting.path("message").asText()
+                                        + (waiting.path("reason").asText().contains("Image")
+                                                ? "; load the image into the cluster, or name one"
+                                                        + " that it can pull with --image"
+                                                : ""));
+        return Stream.concat(condition(pod, "PodScheduled", "False"), containers);
+    }
+
+    private static Stream<String> condition(Document object, String type, String status) {
+        return object.items("status", "conditions").stream()
+                .filter(condition ->
+                        condition.path("type").asText().equals(type)
+                                && condition.path("status").asText().equals(status))
+                .map(condition -> condition.path("message").asText());
+    }
+}

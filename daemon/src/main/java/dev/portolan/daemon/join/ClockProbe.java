@@ -1,0 +1,24 @@
+package dev.portolan.daemon.join;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.model.resource.Document;
+
+import java.time.Instant;
+
+/** Reads an API server's clock from the creation time of an object that a dry run never stores. */
+final class ClockProbe {
+    static final String PATH = "api/v1/namespaces/portolan-system/configmaps?dryRun=All";
+    static final Document REQUEST =
+            Document.parse(
+                    """
+                    {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"generateName": "clock-"}}
+                    """);
+
+    private ClockProbe() {}
+
+    static Instant read(Document created) {
+        return created.createdAt()
+                .orElseThrow(() ->
+                        new ClientException("the API server's answer has no creationTimestamp"));
+    }
+}

@@ -1,0 +1,172 @@
+package dev.portolan.daemon.join;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.members.apply.TemplateTypes;
+import dev.portolan.members.connect.MemberAccess;
+import dev.portolan.members.connect.MemberApi;
+import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The command line's access to one member cluster. Blocking and thread-safe. Every request throws
+ * {@link MemberException} with the cluster's own words if it refuses or does not answer.
+ */
+public final class ClusterClient implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final String FIELD_MANAGER = "?fieldManager=portolan-join";
+
+    private final MemberClients clients = new MemberClients(TIMEOUT);
+    private final MemberConnection connection;
+
+    private ClusterClient(ClusterName name, Function<MemberClients, KubernetesClient> open) {
+        connection = new MemberConnection(name, open.apply(clients), TIMEOUT);
+    }
+
+    /**
+     * Opens a kubeconfig of the user. Its exec plugin runs here, as it would for kubectl.
+     *
+     * @param context empty for the current one
+     * @throws ClientException if the file is unusable
+     */
+    public static ClusterClient fromKubeconfig(
+            ClusterName name, Path file, Optional<String> context) {
+        if (!Files.isReadable(file)) {
+            throw new ClientException("--member-kubeconfig: cannot read " + file);
+        }
+        try {
+            Config config = Config.fromKubeconfig(context.orElse(null), file.toFile());
+            var chosen = config.getCurrentContext();
+            if (chosen != null && context.map(chosen.getName()::equals).orElse(true)) {
+                return new ClusterClient(name, clients -> clients.open(config));
+            }
+        } catch (RuntimeException e) { // the parser's message may quote a credential
+            throw new ClientException(
+                    "%s is not a usable kubeconfig (%s); test it with `kubectl --kubeconfig %s version`"
+                            .formatted(file, e.getClass().getSimpleName(), file));
+        }
+        throw new ClientException(
+                file
+                        + " has no "
+                        + context.map(wanted -> "context " + wanted).orElse("current context")
+                        + "; name one with --member-context");
+    }
+
+    static ClusterClient fromSecret(ClusterName name, MemberAccess access) {
+        return new ClusterClient(
+                name, clients -> clients.open(access.endpoint(), access.credentials()));
+    }
+
+    MemberConnection connection() {
+        return connection;
+    }
+
+    /** The API server's URL, without a trailing slash. */
+    String server() {
+        return connection.client().getMasterUrl().toString().replaceAll("/+$", "");
+    }
+
+    /** The kubeconfig's certificate authority, PEM; empty if it relies on the system's. */
+    Optional<String> authority() {
+        Config config = connection.client().getConfiguration();
+        if (config.getCaCertData() != null) {
+            return Optional.of(
+                    new String(Base64.getMimeDecoder().decode(config.getCaCertData()), UTF_8));
+        }
+        try {
+            return config.getCaCertFile() == null
+                    ? Optional.empty()
+                    : Optional.of(Files.readString(Path.of(config.getCaCertFile())));
+        } catch (IOException e) {
+            throw new ClientException("cannot read the member's certificate authority", e);
+        }
+    }
+
+    Optional<Document> get(ResourceKey key) {
+        return connection.get(key);
+    }
+
+    List<Document> list(ResourceType type) {
+        return connection.list(type, Namespace.NONE, Map.of());
+    }
+
+    /** Applies an object server-side, so that repeating it changes nothing. */
+    void apply(Document object) {
+        ResourceKey key = keyOf(object);
+        send(
+                "apply " + key,
+                "PATCH",
+                path(key) + FIELD_MANAGER + "&force=true",
+                "application/apply-patch+yaml",
+                object);
+    }
+
+    /** Sends a JSON merge patch (RFC 7386). */
+    void patch(ResourceKey key, Consumer<ObjectNode> patch) {
+        send(
+                "patch " + key,
+                "PATCH",
+                path(key) + FIELD_MANAGER,
+                "application/merge-patch+json",
+                Document.empty().edit(patch));
+    }
+
+    Document post(String path, Document body) {
+        return send("POST " + path, "POST", path, "application/json", body);
+    }
+
+    /** Deletes an object and its dependents. An absent object is no error. */
+    void delete(ResourceKey key) {
+        MemberApi.Answer answer =
+                connection
+                        .api()
+                        .send("DELETE", path(key) + "?propagationPolicy=Background", null, null);
+        if (answer.code() != 404) {
+            connection.api().require("delete " + key, answer);
+        }
+    }
+
+    /** Returns the key of an object of a built-in kind. */
+    static ResourceKey keyOf(Document object) {
+        return new ResourceKey(
+                TemplateTypes.of(object.apiVersion(), object.kind(), List.of()),
+                object.namespace(),
+                object.name());
+    }
+
+    private Document send(String action, String method, String path, String type, Document body) {
+        return connection.api().require(action, connection.api().send(method, path, type, body));
+    }
+
+    private String path(ResourceKey key) {
+        return connection.resource(key.type()).path(key.namespace().name(), key.name());
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+        clients.close();
+    }
+}

@@ -1,0 +1,117 @@
+package dev.portolan.daemon.join;
+
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Makes a member's CoreDNS forward {@code clusterset.local} to Portolan, and undoes that. */
+final class ClusterDns {
+    private static final Namespace KUBE_SYSTEM = Namespace.of("kube-system");
+    private static final ResourceKey MAIN =
+            new ResourceKey(ResourceType.CONFIG_MAPS, KUBE_SYSTEM, "coredns");
+    private static final ResourceKey CUSTOM =
+            new ResourceKey(ResourceType.CONFIG_MAPS, KUBE_SYSTEM, "coredns-custom");
+    private static final ResourceKey DEPLOYMENT =
+            new ResourceKey(ResourceType.DEPLOYMENTS, KUBE_SYSTEM, "coredns");
+    private static final String CUSTOM_FILE = "portolan.server";
+
+    private final ClusterClient cluster;
+
+    ClusterDns(ClusterClient cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns the change as instructions for a person. */
+    static String instructions(List<String> resolvers) {
+        return "Add this server block to the Corefile of the cluster DNS (usually `kubectl -n"
+                + " kube-system edit configmap coredns`):\n"
+                + CorefileEdit.block("", resolvers).stripTrailing();
+    }
+
+    /** Makes the change. Returns the reason if a person has to make it instead. */
+    Optional<String> forwardTo(List<String> resolvers) {
+        try {
+            Optional<Document> main =
+                    cluster.get(MAIN).filter(found -> found.has("data", "Corefile"));
+            if (main.isEmpty()) {
+                return Optional.of(
+                        "the cluster has no ConfigMap kube-system/coredns with a Corefile");
+            }
+            String corefile = main.get().text("data", "Corefile");
+            if (Stream.concat(main.stream(), cluster.get(CUSTOM).stream())
+                    .flatMap(found -> found.textMap("data").values().stream())
+                    .anyMatch(CorefileEdit::servesZoneAlready)) {
+                return Optional.of(
+                        "its configuration already names clusterset.local; unless those lines lead"
+                                + " to Portolan, remove them");
+            }
+            String block = CorefileEdit.block(corefile, resolvers);
+            if (CorefileEdit.importsCustomServers(corefile)) {
+                cluster.apply(
+                        MemberManifests.object("v1", "ConfigMap", CUSTOM)
+                                .edit(root -> root.withObject("/data").put(CUSTOM_FILE, block)));
+            } else {
+                write(main.get(), CorefileEdit.with(corefile, block));
+            }
+            rollOut(String.join(" ", resolvers));
+            return Optional.empty();
+        } catch (MemberException e) {
+            if (e.reason() == MemberException.Reason.UNREACHABLE) {
+                throw e;
+            }
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Removes the block, if it is there. */
+    void restore() {
+        if (cluster.get(CUSTOM).filter(custom -> custom.has("data", CUSTOM_FILE)).isPresent()) {
+            cluster.patch(CUSTOM, patch -> patch.withObject("/data").putNull(CUSTOM_FILE));
+        }
+        cluster.get(MAIN)
+                .ifPresent(
+                        main -> write(main, CorefileEdit.without(main.text("data", "Corefile"))));
+        rollOut(null);
+    }
+
+    private void write(Document configMap, String corefile) {
+        if (!corefile.equals(configMap.text("data", "Corefile"))) {
+            cluster.patch(
+                    MAIN,
+                    patch -> {
+                        patch.withObject("/metadata")
+                                .put(
+                                        "resourceVersion",
+                                        configMap.text("metadata", "resourceVersion"));
+                        patch.withObject("/data").put("Corefile", corefile);
+                    });
+        }
+    }
+
+    /**
+     * Restarts CoreDNS pod by pod if the resolvers changed. By itself it would take up to two
+     * minutes to reload a mounted ConfigMap.
+     */
+    private void rollOut(@Nullable String resolvers) {
+        String annotation = "portolan.dev/resolvers";
+        cluster.get(DEPLOYMENT)
+                .filter(found ->
+                        !found.optionalText(
+                                        "spec", "template", "metadata", "annotations", annotation)
+                                .equals(Optional.ofNullable(resolvers)))
+                .ifPresent(_ ->
+                        cluster.patch(
+                                DEPLOYMENT,
+                                patch ->
+                                        patch.withObject("/spec/template/metadata/annotations")
+                                                .put(annotation, resolvers)));
+    }
+}

@@ -1,0 +1,81 @@
+package dev.portolan.daemon.join;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The settings of a join, kept in a ConfigMap in the member. A later join takes its defaults from
+ * there, and recognises a cluster that has already joined.
+ *
+ * @param federation the UID of the federation
+ * @param controlNodes the API URLs of the control nodes, as the member reaches them
+ * @param controlAuthority the control cluster's certificate authority, PEM
+ * @param resolvers {@code IP:PORT} of the DNS servers for {@code clusterset.local}
+ */
+record Installation(
+        ClusterName member,
+        String federation,
+        ConnectionMode mode,
+        String image,
+        List<URI> controlNodes,
+        String controlAuthority,
+        List<String> resolvers) {
+    static final ResourceKey KEY =
+            new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-member");
+
+    Installation {
+        controlNodes = List.copyOf(controlNodes);
+        resolvers = List.copyOf(resolvers);
+    }
+
+    /** Returns empty if no join has begun in the cluster. */
+    static Optional<Installation> in(ClusterClient cluster) {
+        try {
+            return cluster.get(KEY).map(Installation::read);
+        } catch (IllegalArgumentException e) {
+            throw new ClientException(
+                    KEY + " in the member is damaged; delete it and try again", e);
+        }
+    }
+
+    static Installation read(Document configMap) {
+        return new Installation(
+                new ClusterName(configMap.text("data", "member")),
+                configMap.text("data", "federation"),
+                ConnectionMode.valueOf(configMap.text("data", "mode")),
+                configMap.text("data", "image"),
+                Stream.of(configMap.text("data", "control-nodes").split(" "))
+                        .map(URI::create)
+                        .toList(),
+                configMap.text("data", "control-ca.crt"),
+                List.of(configMap.text("data", "resolvers").split(" ")));
+    }
+
+    Document toConfigMap() {
+        return MemberManifests.object("v1", "ConfigMap", KEY)
+                .edit(root ->
+                        root.withObject("/data")
+                                .put("member", member.value())
+                                .put("federation", federation)
+                                .put("mode", mode.name())
+                                .put("image", image)
+                                .put(
+                                        "control-nodes",
+                                        controlNodes.stream()
+                                                .map(URI::toString)
+                                                .collect(Collectors.joining(" ")))
+                                .put("control-ca.crt", controlAuthority)
+                                .put("resolvers", String.join(" ", resolvers)));
+    }
+}

@@ -1,0 +1,106 @@
+package dev.portolan.daemon.join;
+
+import dev.portolan.model.cluster.ConnectionMode;
+
+import picocli.CommandLine.Option;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The options of {@code portolan join}. An absent option keeps its value from an earlier join. */
+public final class JoinOptions {
+    static final String DEFAULT_IMAGE = "localhost/portolan:0.1.0";
+
+    @Option(
+            names = "--mode",
+            paramLabel = "push|pull",
+            description =
+                    "push (default): the control cluster connects to the member. pull: the agent"
+                            + " connects to the control cluster.")
+    Optional<ConnectionMode> mode = Optional.empty();
+
+    @Option(
+            names = "--image",
+            paramLabel = "IMAGE",
+            description = "The agent's image (default: " + DEFAULT_IMAGE + ").")
+    Optional<String> image = Optional.empty();
+
+    @Option(
+            names = "--endpoint",
+            paramLabel = "URL",
+            description =
+                    "The member's API server as the control nodes reach it (default: that of"
+                            + " --member-kubeconfig).")
+    Optional<String> endpoint = Optional.empty();
+
+    @Option(
+            names = "--control-address",
+            paramLabel = "HOST[:PORT]",
+            description =
+                    "A control node as the member reaches it; repeat it for each (default: the"
+                            + " server of --kubeconfig).")
+    List<String> controlAddresses = new ArrayList<>();
+
+    @Option(
+            names = "--resolver",
+            paramLabel = "HOST[:PORT]",
+            description =
+                    "A DNS server for clusterset.local; repeatable (default: the control nodes,"
+                            + " port 1053).")
+    List<String> resolvers = new ArrayList<>();
+
+    @Option(
+            names = "--skip-dns",
+            description = "Prints the change to CoreDNS instead of making it.")
+    boolean skipDns;
+
+    @Option(
+            names = "--provider",
+            paramLabel = "NAME",
+            description = "The provider (default: from the nodes' providerID).")
+    Optional<String> provider = Optional.empty();
+
+    @Option(
+            names = "--region",
+            paramLabel = "NAME",
+            description = "The region (default: from the nodes' labels).")
+    Optional<String> region = Optional.empty();
+
+    @Option(
+            names = "--network",
+            paramLabel = "CIDR",
+            description =
+                    "A network from which the member's DNS queries arrive; repeatable (default: its"
+                            + " node addresses and pod subnets).")
+    List<String> networks = new ArrayList<>();
+
+    @Option(
+            names = "--pod-network",
+            paramLabel = "NAME",
+            description = "Members with the same name reach each other's pod IPs directly.")
+    Optional<String> podNetwork = Optional.empty();
+
+    @Option(
+            names = "--gateway",
+            paramLabel = "HOST[:PORT]",
+            description =
+                    "The entry point for traffic from other pod networks, and its HTTP port for"
+                            + " probes (default port: 80).")
+    Optional<String> gateway = Optional.empty();
+
+    @Option(
+            names = "--label",
+            paramLabel = "KEY=VALUE",
+            description = "A label of the member, for placement policies; repeatable.")
+    Map<String, String> labels = new LinkedHashMap<>();
+
+    @Option(
+            names = "--adopt",
+            description =
+                    "Takes over the cluster and its objects from a federation whose control cluster"
+                            + " is lost.")
+    boolean adopt;
+}

@@ -1,0 +1,204 @@
+package dev.portolan.daemon.join;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.model.cluster.Adoption;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Decides what a join writes, and refuses one that would damage a federation. Changes nothing. */
+final class JoinPlanner {
+    /** Every API server's certificate has this name. The agent picks the address. */
+    private static final String IN_CLUSTER_ENDPOINT = "https://kubernetes.default.svc";
+
+    /**
+     * The state of the cluster and of the federation before the join.
+     *
+     * @param server the API server in the member's kubeconfig
+     * @param installed the result of an earlier, possibly interrupted join
+     */
+    record Facts(
+            String clusterId,
+            String server,
+            NodeTopology nodes,
+            Optional<Installation> installed,
+            String federation,
+            List<MemberCluster> members) {}
+
+    private final ClusterName name;
+    private final JoinOptions options;
+    private final Facts facts;
+    private final Optional<MemberCluster> existing;
+
+    /**
+     * @throws ClientException if the cluster or the name is taken
+     */
+    JoinPlanner(ClusterName name, JoinOptions options, Facts facts) {
+        this.name = name;
+        this.options = options;
+        this.facts = facts;
+        existing =
+                facts.members().stream().filter(member -> member.name().equals(name)).findFirst();
+        checkIdentity();
+    }
+
+    private void checkIdentity() {
+        for (MemberCluster member : facts.members()) {
+            String id = member.status().clusterId();
+            boolean sameCluster =
+                    id.isEmpty()
+                            ? previous()
+                                    .filter(earlier -> earlier.member().equals(member.name()))
+                                    .isPresent()
+                            : id.equals(facts.clusterId());
+            if (sameCluster && !member.name().equals(name)) {
+                throw new ClientException(
+                        "this cluster is already the member %s; to rename it, run `portolan unjoin %s` first"
+                                .formatted(member.name(), member.name()));
+            }
+            if (!sameCluster && !id.isEmpty() && member.name().equals(name)) {
+                throw new ClientException(
+                        "the member %s is another cluster; choose another name, or run `portolan unjoin %s` first"
+                                .formatted(name, name));
+            }
+        }
+        if (facts.installed().isPresent() && previous().isEmpty() && !options.adopt) {
+            Installation other = facts.installed().get();
+            throw new ClientException(
+                    "this cluster is the member %s of another federation at %s; unjoin it there, or use --adopt if that control cluster is lost"
+                            .formatted(other.member(), other.controlNodes().getFirst()));
+        }
+    }
+
+    /** Returns true if the member is in pull mode and stays in it. */
+    boolean staysInPullMode() {
+        return mode() == ConnectionMode.Pull
+                && existing.filter(member -> member.spec().mode() == ConnectionMode.Pull)
+                        .isPresent();
+    }
+
+    boolean wasInstalledInPullMode() {
+        return facts.installed()
+                .filter(earlier -> earlier.mode() == ConnectionMode.Pull)
+                .isPresent();
+    }
+
+    Installation installation(Kubeconfig control) {
+        Optional<Installation> addresses =
+                previous().filter(_ -> options.controlAddresses.isEmpty());
+        List<URI> nodes =
+                addresses
+                        .map(Installation::controlNodes)
+                        .orElseGet(() -> controlNodes(control.server()));
+        List<String> resolvers =
+                options.resolvers.isEmpty()
+                        ? addresses
+                                .map(Installation::resolvers)
+                                .orElseGet(() -> nodes.stream().map(URI::getHost).toList())
+                        : options.resolvers;
+        String image =
+                options.image
+                        .or(() -> facts.installed().map(Installation::image))
+                        .orElse(JoinOptions.DEFAULT_IMAGE);
+        return new Installation(
+                name,
+                facts.federation(),
+                mode(),
+                image,
+                nodes,
+                control.caPem(),
+                resolvers.stream().map(JoinAddresses::resolver).distinct().toList());
+    }
+
+    /** Returns the MemberCluster as a merge patch: fields that it omits stay as they are. */
+    Document memberCluster() {
+        return MemberManifests.object(
+                        "portolan.dev/v1alpha1", MemberCluster.KIND, MemberCluster.key(name))
+                .edit(root -> {
+                    options.labels.forEach(
+                            (key, value) -> root.withObject("/metadata/labels").put(key, value));
+                    if (options.adopt) {
+                        root.withObject("/metadata/annotations").put(Adoption.ANNOTATION, "true");
+                    }
+                    ObjectNode spec =
+                            root.withObject("/spec")
+                                    .put("mode", mode().name())
+                                    .put("endpoint", endpoint());
+                    ResourceKey secret = MemberRegistry.secretOf(name);
+                    spec.withObject("/credentialsRef")
+                            .put("namespace", secret.namespace().name())
+                            .put("name", secret.name());
+                    choose(options.provider, MemberCluster.Spec::provider, facts.nodes().provider())
+                            .ifPresent(provider -> spec.put("provider", provider));
+                    choose(options.region, MemberCluster.Spec::region, facts.nodes().region())
+                            .ifPresent(region -> spec.put("region", region));
+                    facts.nodes().zones().forEach(zone -> spec.withArray("/zones").add(zone));
+                    networks().forEach(network -> spec.withArray("/networks").add(network));
+                    options.podNetwork.ifPresent(network -> spec.put("podNetwork", network));
+                    options.gateway.ifPresent(gateway ->
+                            spec.set("gateway", Json.tree(JoinAddresses.gateway(gateway))));
+                });
+    }
+
+    private Optional<Installation> previous() {
+        return facts.installed().filter(earlier -> earlier.federation().equals(facts.federation()));
+    }
+
+    private ConnectionMode mode() {
+        return options.mode
+                .or(() -> facts.installed().map(Installation::mode))
+                .or(() -> existing.map(member -> member.spec().mode()))
+                .orElse(ConnectionMode.Push);
+    }
+
+    private List<URI> controlNodes(URI server) {
+        return options.controlAddresses.isEmpty()
+                ? List.of(JoinAddresses.defaultControlNode(server, facts.nodes().addresses()))
+                : options.controlAddresses.stream()
+                        .map(address -> JoinAddresses.controlNode(address, server))
+                        .toList();
+    }
+
+    private String endpoint() {
+        return mode() == ConnectionMode.Pull
+                ? IN_CLUSTER_ENDPOINT
+                : choose(options.endpoint, MemberCluster.Spec::endpoint, "")
+                        .filter(url -> !url.equals(IN_CLUSTER_ENDPOINT))
+                        .orElse(facts.server());
+    }
+
+    /** Many clusters have the same pod subnets, and a shared network identifies none of them. */
+    private List<String> networks() {
+        if (!options.networks.isEmpty()) {
+            options.networks.forEach(JoinAddresses::requireNetwork);
+            return options.networks;
+        }
+        return Stream.concat(
+                        existing.stream().flatMap(member -> member.spec().networks().stream()),
+                        facts.nodes().networksOutside(facts.members()).stream())
+                .toList();
+    }
+
+    /** An option wins over the stored value, and that over the detected one. */
+    private Optional<String> choose(
+            Optional<String> option, Function<MemberCluster.Spec, String> stored, String detected) {
+        return Stream.of(
+                        option.orElse(""),
+                        existing.map(MemberCluster::spec).map(stored).orElse(""),
+                        detected)
+                .filter(value -> !value.isEmpty())
+                .findFirst();
+    }
+}

@@ -1,0 +1,34 @@
+package dev.portolan.daemon.join;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+
+import dev.portolan.model.resource.Document;
+
+import java.util.List;
+
+/** Prints manifests for {@code kubectl apply -f}. */
+public final class ManifestYaml {
+    private static final YAMLMapper YAML =
+            YAMLMapper.builder()
+                    .enable(YAMLGenerator.Feature.LITERAL_BLOCK_STYLE)
+                    .disable(YAMLGenerator.Feature.SPLIT_LINES)
+                    .build();
+
+    private ManifestYaml() {}
+
+    /** Returns a comment followed by one YAML document for each object. */
+    public static String of(String comment, List<Document> objects) {
+        StringBuilder yaml = new StringBuilder();
+        comment.lines().forEach(line -> yaml.append("# ").append(line).append('\n'));
+        try {
+            for (Document object : objects) {
+                yaml.append(YAML.writeValueAsString(object.node()));
+            }
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a JSON tree does not serialise", e);
+        }
+        return yaml.toString();
+    }
+}

@@ -1,0 +1,116 @@
+package dev.portolan.daemon.join;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.api.schema.MemberDefinitions;
+import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The objects that a join installs in a member. They hold no credentials. */
+final class MemberManifests {
+    static final ResourceKey NAMESPACE =
+            ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name());
+    static final ResourceKey AGENT =
+            new ResourceKey(ResourceType.DEPLOYMENTS, Namespace.SYSTEM, "portolan-agent");
+
+    private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
+    private static final String MANAGER = "portolan-join";
+
+    private MemberManifests() {}
+
+    /** The namespace and the CRDs. Others may have created them, and then they stay untouched. */
+    static List<Document> shared() {
+        return Stream.concat(
+                        Stream.of(object("v1", "Namespace", NAMESPACE)),
+                        MemberDefinitions.definitions().stream())
+                .map(MemberManifests::labelled)
+                .toList();
+    }
+
+    /** Portolan's own objects, in the order in which to apply them. */
+    static List<Document> own(Installation installation) {
+        List<Document> objects = new ArrayList<>(List.of(installation.toConfigMap()));
+        objects.addAll(access());
+        if (installation.mode() == ConnectionMode.Pull) {
+            objects.addAll(pullOnly());
+        }
+        agent().forEach(object ->
+                objects.add(
+                        object.kind().equals("Deployment")
+                                ? configured(object, installation)
+                                : object));
+        return objects.stream().map(MemberManifests::labelled).toList();
+    }
+
+    static List<Document> access() {
+        return load("access.yaml");
+    }
+
+    static List<Document> pullOnly() {
+        return load("pull.yaml");
+    }
+
+    static List<Document> agent() {
+        return load("agent.yaml");
+    }
+
+    /** Returns true if a join created the object. */
+    static boolean isInstalled(Document object) {
+        return MANAGER.equals(object.labels().get(MANAGED_BY));
+    }
+
+    static Document object(String apiVersion, String kind, ResourceKey key) {
+        return Document.empty()
+                .edit(root -> {
+                    ObjectNode metadata =
+                            root.put("apiVersion", apiVersion)
+                                    .put("kind", kind)
+                                    .withObject("/metadata")
+                                    .put("name", key.name());
+                    if (!key.namespace().isNone()) {
+                        metadata.put("namespace", key.namespace().name());
+                    }
+                });
+    }
+
+    private static Document configured(Document deployment, Installation installation) {
+        return deployment.edit(root -> {
+            ArrayNode arguments =
+                    root.withObject("/spec/template/spec/containers/0")
+                            .put("image", installation.image())
+                            .withArray("/args");
+            arguments.add("--member=" + installation.member());
+            if (installation.mode() == ConnectionMode.Pull) {
+                installation.controlNodes().forEach(node -> arguments.add("--control=" + node));
+            }
+        });
+    }
+
+    private static Document labelled(Document object) {
+        return object.edit(root -> root.withObject("/metadata/labels").put(MANAGED_BY, MANAGER));
+    }
+
+    private static List<Document> load(String file) {
+        try (InputStream yaml =
+                Objects.requireNonNull(MemberManifests.class.getResourceAsStream(file), file)) {
+            return KubectlApply.read(file, new String(yaml.readAllBytes(), UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.portolan.daemon.join;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.members.connect.MemberAccess;
+import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.pull.JoinToken;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The members and their Secrets in the control cluster. Every call throws {@link ClientException}
+ * if the control cluster refuses or does not answer.
+ */
+public final class MemberRegistry {
+    private final ControlClient control;
+
+    public MemberRegistry(ControlClient control) {
+        this.control = control;
+    }
+
+    public List<MemberCluster> members() {
+        return control.list(path(ResourceType.MEMBER_CLUSTERS, Namespace.NONE, "")).stream()
+                .map(MemberCluster::read)
+                .toList();
+    }
+
+    public Optional<MemberCluster> find(ClusterName name) {
+        return control.find(path(MemberCluster.key(name))).map(MemberCluster::read);
+    }
+
+    /** Returns a member, or fails with a message for the user. */
+    public MemberCluster require(ClusterName name) {
+        return find(name)
+                .orElseThrow(() ->
+                        new ClientException(
+                                "there is no member "
+                                        + name
+                                        + "; `portolan status` lists the members"));
+    }
+
+    /** Returns the member that has a cluster's identity, if any. */
+    Optional<ClusterName> holderOf(String clusterId) {
+        return members().stream()
+                .filter(member -> member.status().clusterId().equals(clusterId))
+                .map(MemberCluster::name)
+                .findFirst();
+    }
+
+    /** Returns the value of the label {@code portolan.dev/federation}. */
+    String federationUid() {
+        return control.find(path(MemberManifests.NAMESPACE))
+                .orElseThrow(() ->
+                        new ClientException(
+                                "the server of --kubeconfig is not a Portolan control cluster"))
+                .uid();
+    }
+
+    /**
+     * Opens a member with the credentials that the control cluster holds for it. Returns empty in
+     * pull mode, where only the leader reaches the API server, and without a Secret.
+     */
+    Optional<ClusterClient> open(MemberCluster member) {
+        try {
+            return member.spec()
+                    .credentialsRef()
+                    .filter(_ -> member.spec().mode() == ConnectionMode.Push)
+                    .flatMap(reference -> control.find(path(reference.key())))
+                    .map(secret ->
+                            ClusterClient.fromSecret(
+                                    member.name(), MemberAccess.of(member.spec(), secret)));
+        } catch (IllegalArgumentException e) {
+            throw new ClientException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Stores the digest of a new join token, which invalidates the previous token. */
+    public JoinToken issueJoinToken(ResourceKey secret, Duration validity) {
+        JoinToken token = JoinToken.generate(new SecureRandom());
+        merge(SecretKeys.create(secret, token.controlValues(now().plus(validity))));
+        return token;
+    }
+
+    /** Reads the control node's clock, to the second. */
+    Instant now() {
+        String path = "/" + ClockProbe.PATH;
+        return ClockProbe.read(
+                ControlClient.require(
+                                control.send(
+                                        "POST",
+                                        path,
+                                        "application/json",
+                                        ClockProbe.REQUEST.toJson()),
+                                "POST " + path)
+                        .body());
+    }
+
+    /** Creates an object, or sets its fields in the existing one. */
+    void merge(Document object) {
+        write("PATCH", "application/merge-patch+json", object, "");
+    }
+
+    /** Creates an object, or replaces the existing one. */
+    void replace(Document object) {
+        write("PUT", "application/json", object, "");
+    }
+
+    void delete(ResourceKey key) {
+        ControlClient.Answer answer = control.send("DELETE", path(key), "", "");
+        if (answer.status() != 404) {
+            ControlClient.require(answer, "delete " + key);
+        }
+    }
+
+    /** The Secret that {@code join} creates for a member. */
+    static ResourceKey secretOf(ClusterName member) {
+        return new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "member-" + member);
+    }
+
+    /** Lets the control cluster validate an object without storing it. */
+    void validate(Document object) {
+        write("PATCH", "application/merge-patch+json", object, "?dryRun=All");
+    }
+
+    private void write(String method, String contentType, Document object, String query) {
+        ResourceKey key = ClusterClient.keyOf(object);
+        ControlClient.Answer answer =
+                control.send(method, path(key) + query, contentType, object.toJson());
+        if (answer.status() == 404) {
+            answer =
+                    control.send(
+                            "POST",
+                            path(key.type(), key.namespace(), "") + query,
+                            "application/json",
+                            object.toJson());
+        }
+        ControlClient.require(answer, "write " + key);
+    }
+
+    private static String path(ResourceKey key) {
+        return path(key.type(), key.namespace(), key.name());
+    }
+
+    private static String path(ResourceType type, Namespace namespace, String name) {
+        return ControlClient.path(
+                type, type.group().isEmpty() ? "v1" : "v1alpha1", namespace, name);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.portolan.daemon.join;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Polls until an obstacle has gone, and reports each new obstacle once. */
+final class Polling {
+    private static final Duration INTERVAL = Duration.ofMillis(400);
+
+    private Polling() {}
+
+    /** Returns the obstacle that remained at the timeout; empty if there is none. */
+    static Optional<String> until(
+            Supplier<Optional<String>> obstacle, Duration timeout, Consumer<String> progress)
+            throws InterruptedException {
+        long startNanos = System.nanoTime();
+        Set<String> reported = new HashSet<>();
+        Optional<String> current = obstacle.get();
+        while (current.isPresent() && System.nanoTime() - startNanos < timeout.toNanos()) {
+            if (reported.add(current.get())) {
+                progress.accept("waiting: " + current.get());
+            }
+            Thread.sleep(INTERVAL);
+            current = obstacle.get();
+        }
+        return current;
+    }
+}

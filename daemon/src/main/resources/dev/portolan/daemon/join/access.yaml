@@ -1,0 +1,60 @@
+# The ServiceAccount as which the control cluster acts in a member, and its permissions. docs/members.md explains them.
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: portolan, namespace: portolan-system}
+automountServiceAccountToken: false
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: "portolan:member"}
+rules:
+  # Inventory and status
+  - {apiGroups: [""], resources: [nodes, pods, events], verbs: [get, list, watch]}
+  - {apiGroups: [storage.k8s.io], resources: [storageclasses, csistoragecapacities], verbs: [get, list, watch]}
+  - {apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions], verbs: [get, list, watch]}
+  # Propagation
+  - {apiGroups: [""], resources: [namespaces], verbs: [get, list, watch, create, patch]}
+  - apiGroups: [""]
+    resources: [configmaps, secrets, services, serviceaccounts, persistentvolumeclaims]
+    verbs: [get, list, watch, create, patch, delete]
+  - {apiGroups: [apps], resources: [deployments, statefulsets, daemonsets, replicasets], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [batch], resources: [jobs, cronjobs], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [networking.k8s.io], resources: [ingresses, networkpolicies], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [get, list, watch, create, patch, delete]}
+  # Service discovery
+  - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [multicluster.x-k8s.io], resources: [serviceexports, serviceimports], verbs: [get, list, watch, create, patch, delete]}
+  - {apiGroups: [multicluster.x-k8s.io], resources: [serviceexports/status, serviceimports/status], verbs: [patch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: "portolan:member"}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "portolan:member"}
+subjects: [{kind: ServiceAccount, name: portolan, namespace: portolan-system}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: "portolan:member-extensions"}
+aggregationRule:
+  clusterRoleSelectors: [{matchLabels: {portolan.dev/aggregate-to-member: "true"}}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: "portolan:member-extensions"}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "portolan:member-extensions"}
+subjects: [{kind: ServiceAccount, name: portolan, namespace: portolan-system}]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: portolan, namespace: portolan-system}
+rules:
+  - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch]}
+  - {apiGroups: [""], resources: [serviceaccounts/token], resourceNames: [portolan], verbs: [create]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: portolan, namespace: portolan-system}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: portolan}
+subjects: [{kind: ServiceAccount, name: portolan, namespace: portolan-system}]

@@ -1,0 +1,65 @@
+# The agent. MemberManifests adds the image and the arguments that differ between members.
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: portolan-agent, namespace: portolan-system}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: portolan-agent, namespace: portolan-system}
+rules:
+  - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [portolan-agent], verbs: [create, patch]}
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [portolan-agent], verbs: [create, patch]}
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [portolan-peers], verbs: [get]}
+  - {apiGroups: [""], resources: [services], resourceNames: [portolan-agent], verbs: [get]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: portolan-agent, namespace: portolan-system}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: portolan-agent}
+subjects: [{kind: ServiceAccount, name: portolan-agent, namespace: portolan-system}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: portolan-agent, namespace: portolan-system}
+spec:
+  type: NodePort
+  selector: {app.kubernetes.io/name: portolan-agent}
+  ports: [{name: probe, port: 8080}]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: portolan-agent, namespace: portolan-system}
+spec:
+  replicas: 1
+  selector: {matchLabels: {app.kubernetes.io/name: portolan-agent}}
+  template:
+    metadata: {labels: {app.kubernetes.io/name: portolan-agent}}
+    spec:
+      serviceAccountName: portolan-agent
+      priorityClassName: system-cluster-critical
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 5
+      nodeSelector: {kubernetes.io/os: linux}
+      tolerations: # leave a failed node well before the member's workloads would fail over
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 20}
+      securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+      containers:
+        - name: agent
+          args: [agent, --node-address=$(NODE_ADDRESS)]
+          env:
+            - {name: NODE_ADDRESS, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+            - {name: MALLOC_ARENA_MAX, value: "1"}
+            - name: JDK_JAVA_OPTIONS
+              value: >-
+                -Xms16m -Xmx64m -Xmn4m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1 -XX:-UsePerfData
+                -XX:+UseCompactObjectHeaders -XX:TrimNativeHeapInterval=20000
+          ports: [{name: probe, containerPort: 8080}]
+          startupProbe: {httpGet: {port: probe, path: /healthz}, periodSeconds: 1, failureThreshold: 300}
+          livenessProbe: {httpGet: {port: probe, path: /healthz}, periodSeconds: 20, timeoutSeconds: 10}
+          resources: {requests: {cpu: 50m, memory: 150Mi}, limits: {memory: 300Mi}}
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          volumeMounts: [{name: tmp, mountPath: /tmp}, {name: member, mountPath: /etc/portolan}]
+      volumes:
+        - {name: tmp, emptyDir: {sizeLimit: 64Mi}}
+        - {name: member, configMap: {name: portolan-member}}

@@ -1,0 +1,79 @@
+package dev.portolan.members.agent;
+
+import dev.portolan.members.connect.FailureLog;
+import dev.portolan.members.connect.Futures;
+import dev.portolan.model.cluster.AgentStatus;
+import dev.portolan.model.cluster.Gateway;
+import dev.portolan.model.cluster.MemberException;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.dns.DnsClient;
+import io.vertx.core.dns.DnsClientOptions;
+import io.vertx.core.dns.DnsException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Publishes the agent's probe address, and whether {@code clusterset.local} resolves from its pod.
+ * The query is the schema version record of the multicluster DNS specification (KEP-1645).
+ */
+public final class AgentSelfCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(AgentSelfCheck.class);
+    private static final String VERSION_RECORD = "dns-version.clusterset.local";
+    private static final Duration INTERVAL = Duration.ofSeconds(20);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
+
+    private final KubernetesAgentApi api;
+    private final DnsClient resolver;
+    private final String nodeAddress;
+    private final FailureLog failures = new FailureLog(LOG, "agent-status");
+
+    /**
+     * @param nodeAddress the IP address of the agent's node
+     */
+    public AgentSelfCheck(KubernetesAgentApi api, Vertx vertx, String nodeAddress) {
+        this.api = api;
+        this.resolver =
+                vertx.createDnsClient(
+                        new DnsClientOptions().setQueryTimeout(QUERY_TIMEOUT.toMillis()));
+        this.nodeAddress = nodeAddress;
+    }
+
+    /** Checks until the thread is interrupted. */
+    public void run() throws InterruptedException {
+        while (true) {
+            Thread.sleep(check() ? INTERVAL : RETRY_INTERVAL);
+        }
+    }
+
+    private boolean check() throws InterruptedException {
+        try {
+            var status = new AgentStatus(new Gateway(nodeAddress, api.readNodePort()), dnsError());
+            api.writeStatus(status);
+            failures.succeeded();
+            return status.dnsError().isEmpty();
+        } catch (MemberException | IllegalArgumentException e) {
+            failures.failed(e);
+            return false;
+        }
+    }
+
+    /** The text is stable across retries, since each change is a write to the replicated log. */
+    private String dnsError() throws InterruptedException {
+        try {
+            List<String> records =
+                    Futures.await(resolver.resolveTXT(VERSION_RECORD), QUERY_TIMEOUT);
+            return records.isEmpty() ? "the cluster DNS has no record " + VERSION_RECORD : "";
+        } catch (IOException e) {
+            return e.getCause() instanceof DnsException refused
+                    ? "the cluster DNS answers " + refused.code().name() + " for " + VERSION_RECORD
+                    : "the cluster DNS does not answer for " + VERSION_RECORD;
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.portolan.members.agent;
+
+import io.netty.channel.ConnectTimeoutException;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.RequestOptions;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures round trips with {@code GET /healthz}. The time runs from the request to the head of the
+ * response, so it excludes the handshake even if the peer closes every connection. Thread-safe.
+ */
+public final class PeerProbe {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerProbe.class);
+
+    private final HttpClient http;
+    private final Duration timeout;
+
+    /**
+     * @param vertx owns the probe's connections
+     * @param source the local address of the connections; empty lets the system choose
+     */
+    public PeerProbe(Vertx vertx, Optional<InetAddress> source, Duration timeout) {
+        var options = new HttpClientOptions().setConnectTimeout((int) timeout.toMillis());
+        source.ifPresent(address -> options.setLocalAddress(address.getHostAddress()));
+        this.http = vertx.createHttpClient(options);
+        this.timeout = timeout;
+    }
+
+    /** Starts a probe. The result never fails, and completes within twice the timeout. */
+    Future<AgentStep.Input> measure(Peer peer) {
+        var target =
+                new RequestOptions()
+                        .setHost(peer.address())
+                        .setPort(peer.port())
+                        .setURI("/healthz")
+                        .putHeader("User-Agent", "portolan-agent");
+        return http.request(target)
+                .compose(this::roundTripMillis)
+                .<AgentStep.Input>map(millis -> new AgentStep.Measured(peer.name(), millis))
+                .otherwise(failure -> failed(peer, failure));
+    }
+
+    private Future<Double> roundTripMillis(HttpClientRequest request) {
+        long sentNanos = System.nanoTime();
+        request.exceptionHandler(PeerProbe::logBroken)
+                .connection()
+                .exceptionHandler(PeerProbe::logBroken);
+        return request.send()
+                .compose(response -> {
+                    double millis = (System.nanoTime() - sentNanos) / 1e6;
+                    return response.exceptionHandler(PeerProbe::logBroken).end().map(millis);
+                })
+                .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .onFailure(_ -> request.connection().close());
+    }
+
+    /** A node refuses connections while its agent restarts, which must not move any traffic. */
+    private static AgentStep.Input failed(Peer peer, Throwable failure) {
+        LOG.debug("event=probe-failed peer={} reason=\"{}\"", peer.name(), failure.getMessage());
+        boolean refused =
+                failure instanceof ConnectException
+                        && !(failure instanceof ConnectTimeoutException);
+        return peer.agent() && refused
+                ? new AgentStep.ProbeInconclusive(peer.name())
+                : new AgentStep.ProbeFailed(peer.name());
+    }
+
+    private static void logBroken(Throwable failure) {
+        LOG.debug("event=probe-connection-broken reason=\"{}\"", failure.getMessage());
+    }
+}

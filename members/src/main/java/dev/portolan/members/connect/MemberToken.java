@@ -1,0 +1,65 @@
+package dev.portolan.members.connect;
+
+import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.resource.Document;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * An expiring token of the ServiceAccount {@code portolan-system/portolan}, as which the control
+ * cluster acts in a member.
+ *
+ * @param renewAfter a third into the token's lifetime, which the member may have shortened
+ */
+public record MemberToken(String value, Instant renewAfter) {
+    /** The key of the token in a member's Secret. */
+    public static final String TOKEN_KEY = "token";
+
+    /** The key of the member's certificate authority in its Secret. */
+    public static final String AUTHORITY_KEY = "ca.crt";
+
+    /** The key of {@link #renewAfter}; the leader renews only tokens whose Secret has it. */
+    public static final String RENEW_AFTER_KEY = "renew-after";
+
+    private static final String PATH =
+            "api/v1/namespaces/portolan-system/serviceaccounts/portolan/token";
+
+    /**
+     * Requests a token through the TokenRequest API.
+     *
+     * @throws MemberException if the member refuses or does not answer
+     */
+    public static MemberToken request(MemberConnection member, Duration lifetime, Instant now) {
+        Document request =
+                Document.empty()
+                        .edit(root ->
+                                root.put("apiVersion", "authentication.k8s.io/v1")
+                                        .put("kind", "TokenRequest")
+                                        .withObject("/spec")
+                                        .put("expirationSeconds", lifetime.toSeconds()));
+        MemberApi.Answer answer = member.api().send("POST", PATH, "application/json", request);
+        String token = answer.body().text("status", "token");
+        if (!answer.isSuccess() || token.isEmpty()) {
+            throw new MemberException(
+                    member.member(),
+                    MemberException.Reason.REFUSED,
+                    "request a token: " + answer.message());
+        }
+        long grantedSeconds =
+                answer.body().at("spec", "expirationSeconds").asLong(lifetime.toSeconds());
+        return new MemberToken(
+                token, now.plusSeconds(Math.clamp(grantedSeconds / 3, 60, lifetime.toSeconds())));
+    }
+
+    /** The values for the Secret of a member in push mode. */
+    public Map<String, String> secretValues() {
+        return Map.of(TOKEN_KEY, value, RENEW_AFTER_KEY, renewAfter.toString());
+    }
+
+    @Override
+    public String toString() {
+        return "MemberToken[not shown]";
+    }
+}

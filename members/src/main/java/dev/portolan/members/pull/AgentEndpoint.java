@@ -1,0 +1,130 @@
+package dev.portolan.members.pull;
+
+import dev.portolan.members.connect.Futures;
+import dev.portolan.model.cluster.ClusterName;
+
+import io.vertx.core.http.HttpServerRequest;
+
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Serves {@link PullProtocol} on a control node. Any node registers agents; only the leader accepts
+ * tunnels. Strangers can reach it, so requests are bounded in size, time and number.
+ */
+public final class AgentEndpoint {
+    private static final Pattern PATH =
+            Pattern.compile(
+                    PullProtocol.PREFIX
+                            + "([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)/("
+                            + PullProtocol.REGISTRATION
+                            + "|"
+                            + PullProtocol.TUNNEL
+                            + ")");
+    private static final int MAX_BODY_BYTES = 64 * 1024;
+    private static final int MAX_REGISTRATIONS = 256;
+    private static final Duration BODY_TIMEOUT = Duration.ofSeconds(5);
+
+    private final AgentRegistry registry;
+    private final Supplier<Optional<AgentTunnels>> tunnels;
+    private final Semaphore registrations = new Semaphore(MAX_REGISTRATIONS);
+
+    /**
+     * @param tunnels this node's tunnels; empty while it does not lead
+     */
+    public AgentEndpoint(AgentRegistry registry, Supplier<Optional<AgentTunnels>> tunnels) {
+        this.registry = registry;
+        this.tunnels = tunnels;
+    }
+
+    /**
+     * Handles a request on its event loop.
+     *
+     * @param client the verified certificate chain of the client; empty if it showed none
+     */
+    public void handle(HttpServerRequest request, List<X509Certificate> client) {
+        Matcher path = PATH.matcher(String.valueOf(request.path()));
+        if (!path.matches()) {
+            reply(request, 404, "this path is not part of pull mode");
+            return;
+        }
+        var member = new ClusterName(path.group(1));
+        Optional<String> clientKey =
+                client.stream()
+                        .findFirst()
+                        .map(certificate ->
+                                Base64.getEncoder()
+                                        .encodeToString(certificate.getPublicKey().getEncoded()));
+        if (path.group(2).equals(PullProtocol.TUNNEL)) {
+            acceptTunnel(request, member, clientKey);
+        } else {
+            register(request, member, clientKey);
+        }
+    }
+
+    private void acceptTunnel(
+            HttpServerRequest request, ClusterName member, Optional<String> clientKey) {
+        Optional<AgentTunnels> leading = tunnels.get();
+        if (leading.isEmpty()) {
+            reply(request, 503, "this control node is not the leader");
+        } else if (!registry.isAgent(member, clientKey)) {
+            reply(request, 403, RegistrationRule.UNKNOWN);
+        } else if (!request.canUpgradeToWebSocket()) {
+            reply(request, 400, "a tunnel is a WebSocket");
+        } else {
+            BooleanSupplier valid =
+                    () -> tunnels.get().isPresent() && registry.isAgent(member, clientKey);
+            request.toWebSocket().onSuccess(socket -> leading.get().offer(member, socket, valid));
+        }
+    }
+
+    private void register(
+            HttpServerRequest request, ClusterName member, Optional<String> clientKey) {
+        String length = String.valueOf(request.getHeader("Content-Length"));
+        if (!length.matches("\\d{1,9}")
+                || Integer.parseInt(length) > MAX_BODY_BYTES
+                || request.getHeader("Transfer-Encoding") != null) {
+            reply(
+                    request,
+                    413,
+                    "a registration needs a Content-Length of at most " + MAX_BODY_BYTES);
+        } else if (!registrations.tryAcquire()) {
+            reply(request, 429, "too many registrations at once; try again");
+        } else {
+            var body = request.body();
+            Thread.ofVirtual()
+                    .name("agent-registration")
+                    .start(() -> {
+                        try {
+                            var outcome =
+                                    registry.register(
+                                            member,
+                                            Futures.await(body, BODY_TIMEOUT).getBytes(),
+                                            clientKey);
+                            reply(request, outcome.status(), outcome.text());
+                        } catch (IOException | InterruptedException e) {
+                            reply(request, 408, "the body did not arrive: " + e.getMessage());
+                        } finally {
+                            registrations.release();
+                        }
+                    });
+        }
+    }
+
+    /** Closing lets a load balancer pick another node for the next attempt. */
+    private static void reply(HttpServerRequest request, int status, String text) {
+        request.response()
+                .setStatusCode(status)
+                .end(text)
+                .onComplete(_ -> request.connection().close());
+    }
+}

@@ -1,0 +1,81 @@
+package dev.portolan.members.pull;
+
+import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.PemKeyCertOptions;
+
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An agent's key pair and certificate. The agent keeps them in a Secret of its own cluster, so the
+ * private key never leaves the member.
+ *
+ * @param publicKey a base64 SubjectPublicKeyInfo
+ * @param privateKey base64 PKCS #8
+ * @param certificate PEM; empty before the first registration
+ * @param usedToken the digest of the last join token that the agent used
+ */
+record AgentIdentity(String publicKey, String privateKey, String certificate, String usedToken) {
+    static final ResourceKey SECRET =
+            new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "portolan-agent");
+
+    static AgentIdentity generate() {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(256);
+            KeyPair keys = generator.generateKeyPair();
+            Base64.Encoder base64 = Base64.getEncoder();
+            return new AgentIdentity(
+                    base64.encodeToString(keys.getPublic().getEncoded()),
+                    base64.encodeToString(keys.getPrivate().getEncoded()),
+                    "",
+                    "");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this JDK has no elliptic curves", e);
+        }
+    }
+
+    /** Returns empty if the Secret holds no key yet. */
+    static Optional<AgentIdentity> read(SecretKeys secret) {
+        return secret.value("private-key")
+                .map(key ->
+                        new AgentIdentity(
+                                secret.value("public-key").orElse(""),
+                                key,
+                                secret.value("certificate").orElse(""),
+                                secret.value("used-token").orElse("")));
+    }
+
+    Map<String, String> secretValues() {
+        return Map.of(
+                "public-key",
+                publicKey,
+                "private-key",
+                privateKey,
+                "certificate",
+                certificate,
+                "used-token",
+                usedToken);
+    }
+
+    PemKeyCertOptions keyAndCertificate() {
+        String key = "-----BEGIN PRIVATE KEY-----\n" + privateKey + "\n-----END PRIVATE KEY-----\n";
+        return new PemKeyCertOptions()
+                .addKeyValue(Buffer.buffer(key))
+                .addCertValue(Buffer.buffer(certificate));
+    }
+
+    @Override
+    public String toString() {
+        return "AgentIdentity[not shown]";
+    }
+}

@@ -1,0 +1,153 @@
+package dev.portolan.members.pull;
+
+import dev.portolan.members.connect.Futures;
+import dev.portolan.members.connect.MemberApi;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.MemberToken;
+import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.ResourceKey;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.ClientSSLOptions;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The agent's side of registration. Each one delivers a fresh member token and returns a fresh
+ * certificate, so repeating it renews both credentials. Used by one thread.
+ */
+final class AgentRegistration {
+    private static final Duration TOKEN_LIFETIME = Duration.ofDays(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    record Registered(AgentIdentity identity, Instant renewAfter) {}
+
+    private final MemberConnection member;
+    private final PullOptions options;
+    private final Vertx vertx;
+
+    AgentRegistration(MemberConnection member, PullOptions options, Vertx vertx) {
+        this.member = member;
+        this.options = options;
+        this.vertx = vertx;
+    }
+
+    /**
+     * Registers with an unused join token if there is one, and else with the certificate.
+     *
+     * @throws IOException if the control node refuses or does not answer
+     * @throws MemberException if the member's own API server does
+     */
+    Registered register(URI node, Instant now) throws IOException, InterruptedException {
+        AgentIdentity identity =
+                readSecret(AgentIdentity.SECRET)
+                        .flatMap(AgentIdentity::read)
+                        .orElseGet(() -> save(AgentIdentity.generate()));
+        Optional<JoinToken> unused =
+                readSecret(JoinToken.SECRET)
+                        .flatMap(secret -> secret.value(JoinToken.VALUE_KEY))
+                        .map(JoinToken::new)
+                        .filter(token -> !token.digest().equals(identity.usedToken()));
+        boolean certified = !identity.certificate().isEmpty();
+        if (unused.isEmpty() && !certified) {
+            throw new IOException(
+                    JoinToken.SECRET + " is missing; create it with `portolan join-token`");
+        }
+        MemberToken token = MemberToken.request(member, TOKEN_LIFETIME, now);
+        AgentRegistry.Reply reply = post(node, identity, unused, token);
+        if (reply.status() == 403 && unused.isPresent() && certified) {
+            unused = Optional.empty(); // an expired token must not block the renewal
+            reply = post(node, identity, unused, token);
+        }
+        if (reply.status() != 200) {
+            throw new IOException(reply.text() + " (HTTP " + reply.status() + ")");
+        }
+        String usedToken = unused.map(JoinToken::digest).orElse(identity.usedToken());
+        return new Registered(
+                save(
+                        new AgentIdentity(
+                                identity.publicKey(),
+                                identity.privateKey(),
+                                reply.text(),
+                                usedToken)),
+                token.renewAfter());
+    }
+
+    private AgentRegistry.Reply post(
+            URI node, AgentIdentity identity, Optional<JoinToken> joinToken, MemberToken token)
+            throws IOException, InterruptedException {
+        var body =
+                new PullProtocol.Registration(
+                        joinToken.map(JoinToken::value).orElse(""),
+                        identity.publicKey(),
+                        options.memberAuthority(),
+                        token.value());
+        ClientSSLOptions tls = options.controlTls();
+        if (joinToken.isEmpty()) {
+            tls.setKeyCertOptions(identity.keyAndCertificate());
+        }
+        var target =
+                new RequestOptions()
+                        .setMethod(HttpMethod.POST)
+                        .setHost(node.getHost())
+                        .setPort(PullOptions.port(node))
+                        .setURI(PullProtocol.path(member.member(), PullProtocol.REGISTRATION))
+                        .setSsl(true)
+                        .setSslOptions(tls);
+        HttpClient http = vertx.createHttpClient();
+        try {
+            return Futures.await(
+                    http.request(target)
+                            .compose(request -> {
+                                Future<AgentRegistry.Reply> reply =
+                                        request.response()
+                                                .compose(response ->
+                                                        response.body()
+                                                                .map(text ->
+                                                                        new AgentRegistry.Reply(
+                                                                                response
+                                                                                        .statusCode(),
+                                                                                text.toString())));
+                                return request.end(Json.tree(body).toString()).compose(_ -> reply);
+                            }),
+                    TIMEOUT);
+        } finally {
+            http.close();
+        }
+    }
+
+    private Optional<SecretKeys> readSecret(ResourceKey key) {
+        MemberApi.Answer answer = member.api().get(path(key));
+        return answer.code() == 404
+                ? Optional.empty()
+                : Optional.of(new SecretKeys(member.api().require("read " + key, answer)));
+    }
+
+    private AgentIdentity save(AgentIdentity identity) {
+        Document secret = SecretKeys.create(AgentIdentity.SECRET, identity.secretValues());
+        member.api()
+                .require(
+                        "write " + AgentIdentity.SECRET,
+                        member.api()
+                                .send(
+                                        "PATCH",
+                                        path(AgentIdentity.SECRET),
+                                        "application/merge-patch+json",
+                                        secret));
+        return identity;
+    }
+
+    private static String path(ResourceKey secret) {
+        return "api/v1/namespaces/" + secret.namespace() + "/secrets/" + secret.name();
+    }
+}

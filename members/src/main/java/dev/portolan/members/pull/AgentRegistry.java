@@ -1,0 +1,110 @@
+package dev.portolan.members.pull;
+
+import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.DocumentException;
+import dev.portolan.model.resource.ReadLevel;
+import dev.portolan.model.resource.ResourceStore;
+import dev.portolan.model.resource.StoreException;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.Write;
+import dev.portolan.model.resource.WriteOutcome;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PublicKey;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Optional;
+
+/** Registers agents in their members' Secrets, and recognises them later. Thread-safe. */
+public final class AgentRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(AgentRegistry.class);
+
+    /** The port to the control cluster's certificate authority. */
+    @FunctionalInterface
+    public interface Signer {
+        /** Returns a client certificate, PEM, that opens nothing but the paths of pull mode. */
+        String sign(ClusterName member, PublicKey key);
+    }
+
+    /** An HTTP status with a plain text body. */
+    record Reply(int status, String text) {}
+
+    private final ResourceStore store;
+    private final Signer signer;
+    private final InstantSource clock;
+
+    public AgentRegistry(ResourceStore store, Signer signer, InstantSource clock) {
+        this.store = store;
+        this.signer = signer;
+        this.clock = clock;
+    }
+
+    /** Reads only this node's copy of the state, so it does not block. */
+    boolean isAgent(ClusterName member, Optional<String> clientKey) {
+        return secret(member)
+                .filter(secret ->
+                        RegistrationRule.isAgent(new SecretKeys(secret.content()), clientKey))
+                .isPresent();
+    }
+
+    /**
+     * Blocks until the registration is durable. The write's precondition makes a token single-use.
+     */
+    Reply register(ClusterName member, byte[] body, Optional<String> clientKey) {
+        try {
+            var request = Document.parse(body).read(PullProtocol.Registration.class);
+            PublicKey key =
+                    KeyFactory.getInstance("EC")
+                            .generatePublic(
+                                    new X509EncodedKeySpec(
+                                            Base64.getDecoder().decode(request.publicKey())));
+            Optional<StoredObject> secret = secret(member);
+            if (secret.isEmpty()) {
+                return denied(RegistrationRule.UNKNOWN);
+            }
+            return switch (RegistrationRule.decide(
+                    new SecretKeys(secret.get().content()), request, clientKey, clock.instant())) {
+                case RegistrationRule.Denied(String reason) -> denied(reason);
+                case RegistrationRule.Accepted(Document changed) ->
+                        commit(
+                                member,
+                                Write.update(secret.get().key(), changed, secret.get().revision()),
+                                key);
+            };
+        } catch (DocumentException | IllegalArgumentException | GeneralSecurityException e) {
+            return new Reply(400, "the registration does not parse: " + e.getMessage());
+        } catch (StoreException e) {
+            return new Reply(503, "the control cluster cannot write: " + e.getMessage());
+        }
+    }
+
+    private Reply commit(ClusterName member, Write write, PublicKey key) {
+        if (!(store.write(write) instanceof WriteOutcome.Written)) {
+            return new Reply(409, "the member's Secret has just changed; try again");
+        }
+        LOG.info("event=agent-registered member={}", member);
+        return new Reply(200, signer.sign(member, key));
+    }
+
+    private static Reply denied(String reason) {
+        return new Reply(
+                403, reason + "; run `portolan join --mode pull` or `portolan join-token` again");
+    }
+
+    private Optional<StoredObject> secret(ClusterName member) {
+        return store.get(MemberCluster.key(member), ReadLevel.LOCAL)
+                .map(object -> MemberCluster.read(object.content()).spec())
+                .filter(spec -> spec.mode() == ConnectionMode.Pull)
+                .flatMap(MemberCluster.Spec::credentialsRef)
+                .flatMap(reference -> store.get(reference.key(), ReadLevel.LOCAL));
+    }
+}

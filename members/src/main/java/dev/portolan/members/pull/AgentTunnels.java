@@ -1,0 +1,151 @@
+package dev.portolan.members.pull;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.portolan.members.connect.TunnelProxy;
+import dev.portolan.model.cluster.ClusterName;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.ServerWebSocket;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The leader's end of the agents' tunnels. A loopback proxy (HTTP CONNECT, RFC 9110 section 9.3.6)
+ * joins each connection of a member's client to an idle tunnel of that member's agent. TLS runs end
+ * to end inside, between the client and the member's API server. Thread-safe.
+ */
+public final class AgentTunnels {
+    private static final Logger LOG = LoggerFactory.getLogger(AgentTunnels.class);
+
+    /** An agent keeps one; the rest leaves room for a rolling update and for dead connections. */
+    private static final int MAX_IDLE_PER_MEMBER = 4;
+
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration DIAL_RETRY_DELAY = Duration.ofMillis(100);
+    private static final int DIAL_ATTEMPTS = 30;
+
+    private record IdleTunnel(ServerWebSocket socket, BooleanSupplier valid) {}
+
+    private final Vertx vertx;
+    private final String password = UUID.randomUUID().toString();
+    private final Object proxyLock = new Object();
+
+    /** Guarded by this; the newest tunnel is the last. */
+    private final Map<ClusterName, Deque<IdleTunnel>> idle = new HashMap<>();
+
+    /** Guarded by {@link #proxyLock}; started for the first member in pull mode. */
+    private @Nullable HttpServer proxy;
+
+    /**
+     * @param vertx owns the proxy and the timers
+     */
+    public AgentTunnels(Vertx vertx) {
+        this.vertx = vertx;
+    }
+
+    /** Returns the proxy for a member's client. May block, so never call it on an event loop. */
+    public TunnelProxy proxyFor(ClusterName member) {
+        synchronized (proxyLock) {
+            if (proxy == null) {
+                proxy =
+                        vertx.createHttpServer()
+                                .requestHandler(this::connect)
+                                .listen(0, "127.0.0.1")
+                                .await();
+                vertx.setPeriodic(SWEEP_INTERVAL.toMillis(), _ -> sweep());
+            }
+            return new TunnelProxy(proxy.actualPort(), member.value(), password);
+        }
+    }
+
+    /**
+     * @param valid becomes false when the agent is revoked or this node stops leading
+     */
+    synchronized void offer(ClusterName member, ServerWebSocket socket, BooleanSupplier valid) {
+        socket.exceptionHandler(failure ->
+                LOG.debug(
+                        "event=tunnel-broken member={} reason=\"{}\"",
+                        member,
+                        failure.getMessage()));
+        Deque<IdleTunnel> tunnels = idle.computeIfAbsent(member, _ -> new ArrayDeque<>());
+        tunnels.addLast(new IdleTunnel(socket, valid));
+        if (tunnels.size() > MAX_IDLE_PER_MEMBER) {
+            tunnels.removeFirst().socket().close();
+        }
+    }
+
+    private synchronized void sweep() {
+        idle.values().forEach(tunnels -> tunnels.removeIf(AgentTunnels::closeIfInvalid));
+        idle.values().removeIf(Deque::isEmpty);
+    }
+
+    private synchronized Optional<ServerWebSocket> take(ClusterName member) {
+        Deque<IdleTunnel> tunnels = idle.getOrDefault(member, new ArrayDeque<>());
+        tunnels.removeIf(AgentTunnels::closeIfInvalid);
+        return Optional.ofNullable(tunnels.pollLast()).map(IdleTunnel::socket);
+    }
+
+    private static boolean closeIfInvalid(IdleTunnel tunnel) {
+        boolean invalid = tunnel.socket().isClosed() || !tunnel.valid().getAsBoolean();
+        if (invalid) {
+            tunnel.socket().close();
+        }
+        return invalid;
+    }
+
+    private void connect(HttpServerRequest request) {
+        authenticate(request)
+                .ifPresentOrElse(
+                        member -> dial(request, member, DIAL_ATTEMPTS),
+                        () -> request.response().setStatusCode(407).end());
+    }
+
+    /** The user name selects the member. The password keeps other local processes out. */
+    private Optional<ClusterName> authenticate(HttpServerRequest request) {
+        try {
+            String encoded =
+                    String.valueOf(request.getHeader("Proxy-Authorization")).replace("Basic ", "");
+            String[] login = new String(Base64.getDecoder().decode(encoded), UTF_8).split(":", 2);
+            return login.length == 2
+                            && MessageDigest.isEqual(
+                                    login[1].getBytes(UTF_8), password.getBytes(UTF_8))
+                    ? Optional.of(new ClusterName(login[0]))
+                    : Optional.empty();
+        } catch (IllegalArgumentException notBase64) {
+            return Optional.empty();
+        }
+    }
+
+    private void dial(HttpServerRequest request, ClusterName member, int attemptsLeft) {
+        Optional<ServerWebSocket> tunnel = take(member);
+        if (tunnel.isPresent()) {
+            request.toNetSocket()
+                    .onComplete(
+                            client -> Splice.join(tunnel.get(), client), _ -> tunnel.get().close());
+        } else if (attemptsLeft > 0) {
+            vertx.setTimer(
+                    DIAL_RETRY_DELAY.toMillis(), _ -> dial(request, member, attemptsLeft - 1));
+        } else {
+            request.response()
+                    .setStatusCode(503)
+                    .setStatusMessage("the member's agent is not connected")
+                    .end();
+        }
+    }
+}

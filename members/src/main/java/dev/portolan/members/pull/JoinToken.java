@@ -1,0 +1,64 @@
+package dev.portolan.members.pull;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Map;
+
+/**
+ * A secret that lets one agent register as one member. The control cluster stores only its digest.
+ */
+public record JoinToken(String value) {
+    /** The Secret in the member from which the agent reads the token. */
+    public static final ResourceKey SECRET =
+            new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "portolan-join-token");
+
+    static final String VALUE_KEY = "token";
+    static final String DIGEST_KEY = "join-token.sha256";
+    static final String EXPIRY_KEY = "join-token.expires";
+
+    /** The public key of the agent that used the token; empty while it is unused. */
+    static final String USED_BY_KEY = "join-token.used-by";
+
+    public static JoinToken generate(SecureRandom random) {
+        byte[] bytes = new byte[32];
+        random.nextBytes(bytes);
+        return new JoinToken(HexFormat.of().formatHex(bytes));
+    }
+
+    /**
+     * The values for the member's Secret in the control cluster. They replace any earlier token.
+     */
+    public Map<String, String> controlValues(Instant expiry) {
+        return Map.of(DIGEST_KEY, digest(), EXPIRY_KEY, expiry.toString(), USED_BY_KEY, "");
+    }
+
+    /** The Secret to apply in the member. */
+    public Document memberSecret() {
+        return SecretKeys.create(SECRET, Map.of(VALUE_KEY, value));
+    }
+
+    String digest() {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(value.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "JoinToken[not shown]";
+    }
+}

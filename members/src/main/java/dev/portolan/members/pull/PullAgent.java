@@ -1,0 +1,110 @@
+package dev.portolan.members.pull;
+
+import dev.portolan.members.connect.FailureLog;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.model.cluster.MemberException;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.UpgradeRejectedException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLException;
+
+/**
+ * The agent's loop in pull mode. It keeps its registration fresh, and one idle tunnel open to the
+ * leader, which it finds by trying the control nodes in turn. One thread calls {@link #run}.
+ */
+public final class PullAgent {
+    private static final Logger LOG = LoggerFactory.getLogger(PullAgent.class);
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(100);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+    private static final Duration RENEWAL_RETRY_DELAY = Duration.ofMinutes(1);
+
+    private final List<URI> nodes;
+    private final AgentRegistration registration;
+    private final TunnelDialer dialer;
+    private final InstantSource clock;
+    private final FailureLog failures = new FailureLog(LOG, "control-connection");
+    private AgentRegistration.@Nullable Registered registered;
+
+    /**
+     * @param member the connection to the agent's own cluster
+     * @param vertx owns the tunnels
+     */
+    public PullAgent(
+            MemberConnection member, PullOptions options, Vertx vertx, InstantSource clock) {
+        this.nodes = options.controlNodes();
+        this.registration = new AgentRegistration(member, options, vertx);
+        this.dialer = new TunnelDialer(vertx, member.member(), options);
+        this.clock = clock;
+    }
+
+    /** Runs until the thread is interrupted. */
+    public void run() throws InterruptedException {
+        int node = 0;
+        Duration backoff = MIN_BACKOFF;
+        while (true) {
+            if (offerTunnel(nodes.get(node))) {
+                backoff = MIN_BACKOFF;
+            } else {
+                node = (node + 1) % nodes.size();
+                backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
+            }
+            Thread.sleep(backoff);
+        }
+    }
+
+    /**
+     * Returns true once the tunnel is in use or closed, and false if the node did not accept it.
+     */
+    private boolean offerTunnel(URI node) throws InterruptedException {
+        try {
+            CountDownLatch spent = dialer.open(node, identity(node));
+            failures.succeeded();
+            while (!spent.await(1, TimeUnit.SECONDS)) {
+                identity(node);
+            }
+            return true;
+        } catch (IOException | MemberException e) {
+            int status =
+                    e.getCause() instanceof UpgradeRejectedException rejected
+                            ? rejected.getStatus()
+                            : 0;
+            if (status == 403 || e.getCause() instanceof SSLException) {
+                registered = null; // revoked or expired: look for a new join token
+            }
+            if (status != 503) { // a follower's normal answer
+                failures.failed(new IOException(node + ": " + e.getMessage(), e));
+            }
+            return false;
+        }
+    }
+
+    /** Registers or renews if it is due. A failed renewal keeps the credentials that still work. */
+    private AgentIdentity identity(URI node) throws IOException, InterruptedException {
+        AgentRegistration.Registered current = registered;
+        if (current == null || clock.instant().isAfter(current.renewAfter())) {
+            if (current != null) {
+                registered =
+                        new AgentRegistration.Registered(
+                                current.identity(), clock.instant().plus(RENEWAL_RETRY_DELAY));
+            }
+            current = registration.register(node, clock.instant());
+            registered = current;
+            LOG.info("event=agent-registered node={} renewAfter={}", node, current.renewAfter());
+        }
+        return current.identity();
+    }
+}

@@ -1,0 +1,35 @@
+package dev.portolan.members.pull;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.PemTrustOptions;
+
+import java.net.URI;
+import java.util.List;
+
+/**
+ * The two sides that an agent in pull mode connects.
+ *
+ * @param controlNodes the API URLs of the control nodes, or of a TCP load balancer before them
+ * @param controlAuthority the control cluster's certificate authority, PEM
+ * @param apiServer the member's API server, the only destination of a tunnel
+ * @param memberAuthority the certificate authority of that server, PEM
+ */
+public record PullOptions(
+        List<URI> controlNodes, String controlAuthority, URI apiServer, String memberAuthority) {
+    public PullOptions {
+        controlNodes = List.copyOf(controlNodes);
+    }
+
+    static int port(URI https) {
+        return https.getPort() < 0 ? 443 : https.getPort();
+    }
+
+    /** Returns new TLS options that trust only the control cluster. */
+    ClientSSLOptions controlTls() {
+        return new ClientSSLOptions()
+                .setHostnameVerificationAlgorithm("HTTPS")
+                .setTrustOptions(
+                        new PemTrustOptions().addCertValue(Buffer.buffer(controlAuthority)));
+    }
+}

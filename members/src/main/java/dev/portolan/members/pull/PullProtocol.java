@@ -1,0 +1,45 @@
+package dev.portolan.members.pull;
+
+import dev.portolan.model.cluster.ClusterName;
+
+/** The requests that an agent sends to the control cluster's API port. */
+public final class PullProtocol {
+    /** The paths are {@code PREFIX MEMBER/registration} and {@code PREFIX MEMBER/tunnel}. */
+    public static final String PREFIX = "/portolan/v1/agents/";
+
+    /** A POST of a {@link Registration}, answered with the agent's certificate as PEM. */
+    static final String REGISTRATION = "registration";
+
+    /** A WebSocket that carries one TCP connection. It is idle until the control node sends. */
+    static final String TUNNEL = "tunnel";
+
+    private PullProtocol() {}
+
+    static String path(ClusterName member, String request) {
+        return PREFIX + member + "/" + request;
+    }
+
+    /**
+     * An agent's first registration, or a renewal.
+     *
+     * @param joinToken empty when the agent shows its certificate instead
+     * @param publicKey the agent's key as a base64 SubjectPublicKeyInfo (RFC 5280)
+     * @param memberAuthority the certificate authority of the member's API server, PEM
+     * @param memberToken the token with which the control cluster acts in the member
+     */
+    record Registration(
+            String joinToken, String publicKey, String memberAuthority, String memberToken) {
+        Registration {
+            joinToken = joinToken == null ? "" : joinToken;
+            if (publicKey == null || memberAuthority == null || memberToken == null) {
+                throw new IllegalArgumentException(
+                        "a registration needs publicKey, memberAuthority and memberToken");
+            }
+        }
+
+        @Override
+        public String toString() {
+            return "Registration[not shown]";
+        }
+    }
+}

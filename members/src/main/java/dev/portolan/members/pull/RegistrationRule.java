@@ -1,0 +1,75 @@
+package dev.portolan.members.pull;
+
+import dev.portolan.members.connect.MemberToken;
+import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.model.resource.Document;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Decides whether an agent may register as a member. The member's Secret pins the public key of its
+ * one agent, so deleting the Secret or registering another key revokes a certificate. Pure.
+ */
+final class RegistrationRule {
+    /** The answer to every stranger, which does not tell whether the member exists. */
+    static final String UNKNOWN = "the join token or certificate is not valid for this member";
+
+    private static final String AGENT_KEY = "agent.pub";
+
+    private RegistrationRule() {}
+
+    sealed interface Decision {}
+
+    /**
+     * @param secret the member's Secret after the registration
+     */
+    record Accepted(Document secret) implements Decision {}
+
+    record Denied(String reason) implements Decision {}
+
+    /**
+     * @param clientKey the public key of the verified client certificate, if there is one
+     */
+    static boolean isAgent(SecretKeys secret, Optional<String> clientKey) {
+        return clientKey.isPresent() && clientKey.equals(secret.value(AGENT_KEY));
+    }
+
+    static Decision decide(
+            SecretKeys secret,
+            PullProtocol.Registration request,
+            Optional<String> clientKey,
+            Instant now) {
+        Map<String, String> values = new TreeMap<>();
+        values.put(MemberToken.TOKEN_KEY, request.memberToken());
+        values.put(MemberToken.AUTHORITY_KEY, request.memberAuthority());
+        if (request.joinToken().isEmpty()) {
+            boolean renews =
+                    isAgent(secret, clientKey)
+                            && clientKey.equals(Optional.of(request.publicKey()));
+            return renews ? new Accepted(secret.with(values)) : new Denied(UNKNOWN);
+        }
+        if (!secret.value(JoinToken.DIGEST_KEY)
+                .orElse("")
+                .equals(new JoinToken(request.joinToken()).digest())) {
+            return new Denied(UNKNOWN);
+        }
+        Instant expiry =
+                secret.value(JoinToken.EXPIRY_KEY).map(Instant::parse).orElse(Instant.EPOCH);
+        if (!now.isBefore(expiry)) {
+            return new Denied("the join token expired at " + expiry);
+        }
+        String usedBy = secret.value(JoinToken.USED_BY_KEY).orElse("");
+        if (!usedBy.isEmpty()) {
+            // A retry after a lost answer changes nothing, and its certificate needs the same key.
+            return usedBy.equals(request.publicKey())
+                    ? new Accepted(secret.secret())
+                    : new Denied("the join token has been used by another agent");
+        }
+        values.put(JoinToken.USED_BY_KEY, request.publicKey());
+        values.put(AGENT_KEY, request.publicKey());
+        return new Accepted(secret.with(values));
+    }
+}

@@ -1,0 +1,27 @@
+package dev.portolan.model.cluster;
+
+/**
+ * An agent's report on itself ({@code MemberCluster.status.agent}).
+ *
+ * @param probe the address at which the agent answers other members' latency probes
+ * @param dnsError the reason why {@code clusterset.local} does not resolve in the agent's pod;
+ *     empty if it resolves
+ */
+public record AgentStatus(Gateway probe, String dnsError) {
+    private static final int MAX_ERROR_LENGTH = 512;
+
+    public AgentStatus {
+        if (probe == null
+                || probe.address() == null
+                || !probe.address().matches("[0-9A-Fa-f.:]{2,45}")
+                || probe.port() < 1
+                || probe.port() > 65_535) {
+            throw new IllegalArgumentException(
+                    "probe needs an IP address and a port from 1 to 65535");
+        }
+        dnsError =
+                dnsError == null
+                        ? ""
+                        : dnsError.substring(0, Math.min(dnsError.length(), MAX_ERROR_LENGTH));
+    }
+}
