@@ -10,7 +10,8 @@ import java.util.Optional;
 /**
  * {@code portolan bench members}: one simulated member over real HTTP, the control store in memory.
  * Karmada's published figures (v1.3, 100 clusters, few objects at a time) are the goals where it
- * has them; the others are our own and say so. A full run adds the rows on the real clusters of the {@link Lab}.
+ * has them; the others are our own and say so. A full run adds the rows on the real clusters of the
+ * {@link Lab}.
  */
 public final class MembersArea implements Area {
     private static final String KARMADA = "Karmada v1.3, 100 clusters, published: ";
@@ -53,9 +54,11 @@ public final class MembersArea implements Area {
         rows.addAll(new LostMemberArea().run(quick));
         rows.addAll(new IdleMembersArea().run(quick));
         if (!quick) {
-try (Lab lab = Lab.open()) { rows.addAll(new RealPropagation(lab, 500).measure()); }
-}
-return rows;
+            try (Lab lab = Lab.open()) {
+                rows.addAll(new RealPropagation(lab, 500).measure());
+            }
+        }
+        return rows;
     }
 
     private static Row own(String what, double reached, double goal) {

@@ -1,55 +1,78 @@
 package dev.portolan.chaos.e2e;
 
-import org.junit.jupiter.api.AfterAll;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 import static dev.portolan.chaos.e2e.Federation.eventually;
 
-/** One annotation adopts what a lost control cluster left behind. The test writes those objects itself, since the shared control cluster has to survive. */
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/**
+ * One annotation adopts what a lost control cluster left behind. The test writes those objects
+ * itself, since the shared control cluster has to survive.
+ */
 @EndToEnd
 class AdoptionIT {
-private final TestNamespace namespace;
-private final Kubectl control;
-private final Kubectl alpha;
+    private final TestNamespace namespace;
+    private final Kubectl control;
+    private final Kubectl alpha;
 
-AdoptionIT(Federation federation) {
-namespace = TestNamespace.create(federation, "adoption");
-control = namespace.control();
-alpha = namespace.member("alpha");
-}
+    AdoptionIT(Federation federation) {
+        namespace = TestNamespace.create(federation, "adoption");
+        control = namespace.control();
+        alpha = namespace.member("alpha");
+    }
 
-@AfterAll void deleteNamespace() { namespace.delete(); }
+    @AfterAll
+    void deleteNamespace() {
+        namespace.delete();
+    }
 
-
-@Test void aWorkloadIsAdoptedWhereItRunsAndNothingIsDeleted() {
-alpha.run("create", "namespace", namespace.name());
-String marks = """
+    @Test
+    void aWorkloadIsAdoptedWhereItRunsAndNothingIsDeleted() {
+        alpha.run("create", "namespace", namespace.name());
+        String marks =
+                """
                 labels: {portolan.dev/federation: lost}, \
                 annotations: {portolan.dev/revision: "999999999", portolan.dev/term: "9999"}\
                 """;
-alpha.apply(deployment("web", 2, marks) + deployment("forgotten", 0, marks));
-alpha.run("rollout", "status", "deployment/web", "--timeout=2m");
-List<String> pods = namespace.inMembers("get", "pods", "-o=name");
+        alpha.apply(deployment("web", 2, marks) + deployment("forgotten", 0, marks));
+        alpha.run("rollout", "status", "deployment/web", "--timeout=2m");
+        List<String> pods = namespace.inMembers("get", "pods", "-o=name");
 
-namespace.policy("all", "replicas: {mode: Divide, division: Even, avoidDisruption: true}", "apps/v1 Deployment");
-control.apply(deployment("web", 2, ""));
-eventually(() -> assertThat(namespace.events("web", "NotApplied")).singleElement().asString().contains("belongs to federation lost"));
+        namespace.policy(
+                "all",
+                "replicas: {mode: Divide, division: Even, avoidDisruption: true}",
+                "apps/v1 Deployment");
+        control.apply(deployment("web", 2, ""));
+        eventually(() ->
+                assertThat(namespace.events("web", "NotApplied"))
+                        .singleElement()
+                        .asString()
+                        .contains("belongs to federation lost"));
 
-control.run("annotate", "membercluster/alpha", "portolan.dev/adopt=true");
-try { control.run("rollout", "status", "deployment/web", "--timeout=2m"); }
-finally { control.run("annotate", "membercluster/alpha", "portolan.dev/adopt-"); }
-assertThat(namespace.inMembers("get", "pods", "-o=name")).hasSize(2).isEqualTo(pods);
-assertThat(alpha.get("deployment/forgotten").labels()).containsEntry("portolan.dev/federation", "lost");
-}
+        control.run("annotate", "membercluster/alpha", "portolan.dev/adopt=true");
+        try {
+            control.run("rollout", "status", "deployment/web", "--timeout=2m");
+        } finally {
+            control.run("annotate", "membercluster/alpha", "portolan.dev/adopt-");
+        }
+        assertThat(namespace.inMembers("get", "pods", "-o=name")).hasSize(2).isEqualTo(pods);
+        assertThat(alpha.get("deployment/forgotten").labels())
+                .containsEntry("portolan.dev/federation", "lost");
+    }
 
-private static String deployment(String name, int replicas, String metadata) {
-return TestNamespace.withPods("""
+    private static String deployment(String name, int replicas, String metadata) {
+        return TestNamespace.withPods(
+                """
                 ---
                 apiVersion: apps/v1
                 kind: Deployment
                 metadata: {name: %1$s, %3$s}
                 spec: {replicas: %2$d, PODS(%1$s)}
-                """.formatted(name, replicas, metadata));
-}
+                """
+                        .formatted(name, replicas, metadata));
+    }
 }

@@ -1,61 +1,80 @@
 package dev.portolan.chaos.e2e;
 
-import java.util.stream.Collectors;
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A namespace of one test class, in the federation and in every member. */
 record TestNamespace(Federation federation, String name) {
-private static final String POD = """
-                metadata: {labels: {app: $1}}, spec: {terminationGracePeriodSeconds: 0, containers: \
-                [{name: main, image: "busybox:1", command: [sleep, "9999"]}]}\
-                """;
+    private static final String POD =
+            """
+            metadata: {labels: {app: $1}}, spec: {terminationGracePeriodSeconds: 0, containers: \
+            [{name: main, image: "busybox:1", command: [sleep, "9999"]}]}\
+            """;
 
-/** Creates a namespace with a fresh name, since an earlier run's may still be terminating. */
-static TestNamespace create(Federation federation, String prefix) {
-String name = prefix + "-" + UUID.randomUUID().toString().substring(0, 6);
-federation.control().run("create", "namespace", name);
-return new TestNamespace(federation, name);
-}
+    /** Creates a namespace with a fresh name, since an earlier run's may still be terminating. */
+    static TestNamespace create(Federation federation, String prefix) {
+        String name = prefix + "-" + UUID.randomUUID().toString().substring(0, 6);
+        federation.control().run("create", "namespace", name);
+        return new TestNamespace(federation, name);
+    }
 
-/** Replaces each {@code PODS(app)} with a selector and the template of a sleeping pod. */
-static String withPods(String manifests) {
-return manifests.replaceAll("PODS\\((\\w+)\\)", "selector: {matchLabels: {app: $1}}, template: {" + POD + "}");
-}
+    /** Replaces each {@code PODS(app)} with a selector and the template of a sleeping pod. */
+    static String withPods(String manifests) {
+        return manifests.replaceAll(
+                "PODS\\((\\w+)\\)", "selector: {matchLabels: {app: $1}}, template: {" + POD + "}");
+    }
 
-Kubectl control() { return federation.control().in(name); }
+    Kubectl control() {
+        return federation.control().in(name);
+    }
 
-Kubectl member(String member) { return federation.member(member).in(name); }
+    Kubectl member(String member) {
+        return federation.member(member).in(name);
+    }
 
-/**
- * Applies a policy.
- *
- * @param rules the fields of its spec beside the selectors, in YAML flow style
- * @param kinds each as {@code apps/v1 Deployment}
- */
-void policy(String policy, String rules, String... kinds) {
-String selectors = Stream.of(kinds).map(kind -> "{apiVersion: " + kind.replace(" ", ", kind: ") + "}").collect(Collectors.joining(", "));
-control().apply("""
-                apiVersion: portolan.dev/v1alpha1
-                kind: PlacementPolicy
-                metadata: {name: %s}
-                spec: {resourceSelectors: [%s], %s}
-                """.formatted(policy, selectors, rules));
-}
+    /**
+     * Applies a policy.
+     *
+     * @param rules the fields of its spec beside the selectors, in YAML flow style
+     * @param kinds each as {@code apps/v1 Deployment}
+     */
+    void policy(String policy, String rules, String... kinds) {
+        String selectors =
+                Stream.of(kinds)
+                        .map(kind -> "{apiVersion: " + kind.replace(" ", ", kind: ") + "}")
+                        .collect(Collectors.joining(", "));
+        control()
+                .apply(
+                        """
+                        apiVersion: portolan.dev/v1alpha1
+                        kind: PlacementPolicy
+                        metadata: {name: %s}
+                        spec: {resourceSelectors: [%s], %s}
+                        """
+                                .formatted(policy, selectors, rules));
+    }
 
-/** Returns the messages of the federation's events about an object. */
-List<String> events(String object, String reason) {
-return control().get("events").items("items").stream().filter(event -> event.at("/involvedObject/name").asText().equals(object) && event.path("reason").asText().equals(reason)).map(event -> event.path("message").asText()).toList();
-}
+    /** Returns the messages of the federation's events about an object. */
+    List<String> events(String object, String reason) {
+        return control().get("events").items("items").stream()
+                .filter(event ->
+                        event.at("/involvedObject/name").asText().equals(object)
+                                && event.path("reason").asText().equals(reason))
+                .map(event -> event.path("message").asText())
+                .toList();
+    }
 
-/** Returns the non-empty lines that a kubectl command prints in all members. */
-List<String> inMembers(String... arguments) {
-return Federation.MEMBERS.stream().flatMap(member -> member(member).run(arguments).lines()).toList();
-}
+    /** Returns the non-empty lines that a kubectl command prints in all members. */
+    List<String> inMembers(String... arguments) {
+        return Federation.MEMBERS.stream()
+                .flatMap(member -> member(member).run(arguments).lines())
+                .toList();
+    }
 
-void delete() {
-control().run("delete", "namespace", name);
-inMembers("delete", "namespace", name, "--wait=false", "--ignore-not-found");
-}
+    void delete() {
+        control().run("delete", "namespace", name);
+        inMembers("delete", "namespace", name, "--wait=false", "--ignore-not-found");
+    }
 }

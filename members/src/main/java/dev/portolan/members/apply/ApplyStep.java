@@ -64,9 +64,10 @@ final class ApplyStep {
      * What a write has just done, which the watch may not have shown yet.
      *
      * @param live the object as it is now; empty where it was removed
+     * @param replaced the cached object before the write; a repair of drift keeps its digest
      * @param until after this time the watch is believed again, whatever it shows
      */
-    record Recent(Optional<Document> live, Instant until) {}
+    record Recent(Optional<Document> live, Optional<Document> replaced, Instant until) {}
 
     sealed interface Input {}
 
@@ -172,7 +173,8 @@ final class ApplyStep {
                                         .live()
                                         .filter(Marks::isImport)
                                         .map(one -> one.at("status")));
-        return (same && sameStatus) || !now.isBefore(entry.getValue().until());
+        boolean stale = shown.isPresent() && shown.equals(entry.getValue().replaced());
+        return (same && sameStatus && !stale) || !now.isBefore(entry.getValue().until());
     }
 
     private static Map<ResourceKey, Document> overlay(
@@ -213,11 +215,15 @@ final class ApplyStep {
                     }
                     failures.remove(apply.key());
                     settled.put(apply.key(), differing);
-                    recent.put(apply.key(), new Recent(Optional.of(live), now.plus(WATCH_BEHIND)));
+                    recent.put(
+                            apply.key(),
+                            new Recent(Optional.of(live), apply.cached(), now.plus(WATCH_BEHIND)));
                 }
                 case Deleted(ResourceKey key) -> {
                     failures.remove(key);
-                    recent.put(key, new Recent(Optional.empty(), now.plus(WATCH_BEHIND)));
+                    recent.put(
+                            key,
+                            new Recent(Optional.empty(), Optional.empty(), now.plus(WATCH_BEHIND)));
                 }
                 case Failed(ResourceKey key, String content, String message) -> {
                     Optional<Failure> before =

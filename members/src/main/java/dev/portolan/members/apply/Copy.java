@@ -6,4 +6,11 @@ package dev.portolan.members.apply;
  * @param replicas that it is scaled to there
  * @param ready how many of them are ready
  */
-public record Copy(int replicas, int ready) {}
+public record Copy(int replicas, int ready) {
+    /**
+     * Returns the copy as an autoscaler sizes it: once all its pods are ready, it fills any share.
+     */
+    public Copy autoscaled() {
+        return replicas > 0 && ready >= replicas ? new Copy(replicas, Integer.MAX_VALUE) : this;
+    }
+}

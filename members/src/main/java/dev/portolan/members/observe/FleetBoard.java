@@ -123,7 +123,11 @@ public final class FleetBoard {
         view.workloads()
                 .forEach((key, report) -> {
                     if (view.isReady() && Intent.isWorkload(key.type())) {
-                        copies.put(key, report.copy());
+                        copies.put(
+                                key,
+                                view.facts().autoscalers().containsKey(key)
+                                        ? report.copy().autoscaled()
+                                        : report.copy());
                     }
                 });
         return copies;

@@ -182,6 +182,16 @@ class ApplyPlannerTest {
     }
 
     @Test
+    void aMoveEndsEvenIfAnAutoscalerKeepsTheNewCopyBelowItsShare() {
+        want(ResourceType.DEPLOYMENTS, deployment("web", 4), 4, LON);
+        present.put(WEB, body(WEB, 4));
+        copies.put(WEB, Map.of(FRA, new Copy(4, 4), LON, new Copy(2, 1).autoscaled()));
+        assertThat(plan().deletes()).isEmpty();
+        copies.put(WEB, Map.of(FRA, new Copy(4, 4), LON, new Copy(2, 2).autoscaled()));
+        assertThat(plan().deletes()).containsExactly(WEB);
+    }
+
+    @Test
     void aDroppedZeroValueIsNoDriftForANewLeader() {
         want(
                 ResourceType.CONFIG_MAPS,

@@ -94,6 +94,14 @@ class ApplyStepTest {
     }
 
     @Test
+    void repairsDriftOnceWhileTheWatchIsBehind() {
+        present.put(SETTINGS, body().edit(root -> root.withObject("/data").put("colour", "red")));
+        var repair = (ApplyStep.CarryOut) look(0).getFirst();
+        take(new ApplyStep.Applied(repair.applies().getFirst(), body()), 0);
+        assertThat(look(100)).isEmpty();
+    }
+
+    @Test
     void nothingIsSentBeforeItsTypeIsListed() {
         facts = MemberFacts.NONE;
         assertThat(look(0)).isEmpty();
