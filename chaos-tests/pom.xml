@@ -137,4 +137,25 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- Also runs the end-to-end tests, on the clusters of scripts/lab. -DexcludedGroups=long leaves out the long
+           ones; -Dportolan.e2e.kubeconfigs=A,B,C uses three clusters of your own. -->
+      <id>real-clusters</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <runOrder>alphabetical</runOrder>
+              <systemPropertyVariables>
+                <portolan.e2e>true</portolan.e2e>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

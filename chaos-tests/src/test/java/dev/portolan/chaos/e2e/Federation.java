@@ -1,6 +1,14 @@
 package dev.portolan.chaos.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import dev.portolan.model.cluster.AgentStatus;
+import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.resource.Condition;
+import dev.portolan.model.resource.Document;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -12,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A control cluster with three real members, run by {@code scripts/lab}. A running lab is reused
@@ -115,6 +124,52 @@ final class Federation implements AutoCloseable {
     String lab(String... arguments) {
         assumeTrue(hasLabClusters(), "needs the lab's own clusters");
         return script(List.of(arguments)).success();
+    }
+
+    /** Runs {@code portolan join} for a member, with the lab's options and further ones. */
+    CommandResult join(String member, String... options) {
+        List<String> command = new ArrayList<>(List.of("join", member));
+        command.addAll(List.of(options));
+        return script(command);
+    }
+
+    /** Runs a command that takes a member's name and its administrator's kubeconfig. */
+    CommandResult asMemberAdmin(String command, String member, String... options) {
+        return portolan(
+                Stream.concat(
+                                Stream.of(
+                                        command,
+                                        member,
+                                        "--member-kubeconfig=" + memberKubeconfig(member)),
+                                Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    /** Returns a member's condition as {@code STATUS REASON MESSAGE}. */
+    String condition(String member, String type) {
+        return control()
+                .field(
+                        "membercluster/" + member,
+                        "{range .status.conditions[?(@.type=='"
+                                + type
+                                + "')]}{.status} {.reason} {.message}{end}");
+    }
+
+    /** Waits until every member is Ready, and its agent resolves names and reaches all others. */
+    void awaitHealthy() {
+        eventually(() ->
+                assertThat(control().get("memberclusters").items("items"))
+                        .map(item ->
+                                MemberCluster.read(Document.copyOf((ObjectNode) item)).status())
+                        .hasSameSizeAs(MEMBERS)
+                        .allSatisfy(status -> {
+                            assertThat(status.conditions())
+                                    .isNotEmpty()
+                                    .allMatch(Condition::isTrue);
+                            assertThat(status.agent().map(AgentStatus::dnsError)).contains("");
+                            assertThat(status.latency()).hasSize(MEMBERS.size() - 1);
+                            assertThat(status.unreachable()).isEmpty();
+                        }));
     }
 
     /** Returns a command line that runs in the lab's network. */

@@ -8,6 +8,7 @@ import dev.portolan.daemon.join.Join;
 import dev.portolan.daemon.join.JoinOptions;
 import dev.portolan.daemon.join.MemberRegistry;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.MemberException;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -93,6 +94,11 @@ public final class JoinCommand implements Callable<Integer> {
             } else {
                 join.run(Duration.ofSeconds(timeoutSeconds), out::println);
             }
+        } catch (MemberException e) {
+            throw new ClientException(
+                    e.getMessage()
+                            + "; check that --member-kubeconfig reaches the cluster as an"
+                            + " administrator, and run the same command again");
         }
         out.flush();
         return 0;

@@ -61,7 +61,10 @@ final class ClusterDns {
             } else {
                 write(main.get(), CorefileEdit.with(corefile, block));
             }
-            rollOut(String.join(" ", resolvers));
+            rollOut(
+                    cluster.get(CorefileEdit.importsCustomServers(corefile) ? CUSTOM : MAIN)
+                            .orElseThrow()
+                            .text("metadata", "resourceVersion"));
             return Optional.empty();
         } catch (MemberException e) {
             if (e.reason() == MemberException.Reason.UNREACHABLE) {
@@ -97,21 +100,21 @@ final class ClusterDns {
     }
 
     /**
-     * Restarts CoreDNS pod by pod if the resolvers changed. By itself it would take up to two
-     * minutes to reload a mounted ConfigMap.
+     * Restarts CoreDNS pod by pod if it has not seen this version of its ConfigMap. By itself it
+     * would take up to two minutes to reload a mounted ConfigMap.
      */
-    private void rollOut(@Nullable String resolvers) {
-        String annotation = "portolan.dev/resolvers";
+    private void rollOut(@Nullable String version) {
+        String annotation = "portolan.dev/corefile-version";
         cluster.get(DEPLOYMENT)
                 .filter(found ->
                         !found.optionalText(
                                         "spec", "template", "metadata", "annotations", annotation)
-                                .equals(Optional.ofNullable(resolvers)))
+                                .equals(Optional.ofNullable(version)))
                 .ifPresent(_ ->
                         cluster.patch(
                                 DEPLOYMENT,
                                 patch ->
                                         patch.withObject("/spec/template/metadata/annotations")
-                                                .put(annotation, resolvers)));
+                                                .put(annotation, version)));
     }
 }

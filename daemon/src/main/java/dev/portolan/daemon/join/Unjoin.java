@@ -47,7 +47,8 @@ public record Unjoin(
         try {
             Optional<ClusterClient> cluster =
                     admin.or(() -> stored).filter(client -> verify(client, member));
-            if (member.isPresent()) {
+            boolean down = cluster.isEmpty() && admin.isPresent();
+            if (member.isPresent() && !down) {
                 evacuation.run(member.get());
             }
             unregister();

@@ -3,12 +3,14 @@ package dev.portolan.daemon.members;
 import dev.portolan.api.ApiOptions;
 import dev.portolan.api.ApiServer;
 import dev.portolan.api.SystemObjects;
+import dev.portolan.api.kube.protocol.Answer;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.Identity;
 import dev.portolan.api.security.Kubeconfig;
 import dev.portolan.control.MemoryStore;
+import dev.portolan.members.connect.MemberCredentials;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
@@ -50,6 +52,10 @@ final class ApiMember implements AutoCloseable {
                         .withTokens(
                                 new BearerTokens(
                                         Map.of(TOKEN, Identity.administrator("portolan"))));
+        options =
+                options.withRoute(
+                        "/api/v1/namespaces/portolan-system/serviceaccounts/portolan/token",
+                        _ -> Answer.json(201, Json.tree(Map.of("status", Map.of("token", TOKEN)))));
         RandomGenerator random = RandomGenerator.getDefault();
         new SystemObjects(store, clock, random).ensureNamespaces(List.of("default"));
         server = ApiServer.start(vertx, options, store, KindRegistry.member(), clock, random);
@@ -57,6 +63,11 @@ final class ApiMember implements AutoCloseable {
 
     MemoryStore store() {
         return store;
+    }
+
+    MemberCredentials credentials() {
+        return new MemberCredentials(
+                Optional.of(authority.certificatePem()), Optional.of(TOKEN), Optional.empty());
     }
 
     String url() {

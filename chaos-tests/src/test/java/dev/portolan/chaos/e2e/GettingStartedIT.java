@@ -1,0 +1,41 @@
+package dev.portolan.chaos.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+
+/** The story of {@code docs/getting-started.md}, from joined clusters on. */
+@EndToEnd
+class GettingStartedIT {
+    private final Federation federation;
+
+    GettingStartedIT(Federation federation) {
+        this.federation = federation;
+    }
+
+    @Test
+    void aServiceRunsOnAllMembersAnswersByNameAndSurvivesAPowerCut() throws IOException {
+        federation.awaitHealthy();
+        try (var web = WebExample.deploy(federation, "getting-started")) {
+            federation
+                    .control()
+                    .in(web.namespace())
+                    .run("rollout", "status", "deployment/web", "--timeout=2m");
+            web.awaitAnswers("alpha", "alpha", "beta", "gamma");
+
+            federation.lab("stop", "beta");
+            try {
+                web.awaitReplicasOn("alpha", "gamma");
+                web.awaitAnswers("alpha", "alpha", "gamma");
+                assertThat(federation.portolan("status").success())
+                        .containsPattern("alpha +Ready +Push +Ready +region-1")
+                        .contains("(leader)", "beta: Serving=False");
+            } finally {
+                federation.lab("start", "beta");
+                federation.awaitHealthy();
+            }
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.Federation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.portolan.model.resource.Document;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+
+/** The refusals, credentials and diagnosis of {@code join}, {@code unjoin} and {@code doctor}. */
+@EndToEnd
+class JoinIT {
+    private final Federation federation;
+
+    JoinIT(Federation federation) {
+        this.federation = federation;
+    }
+
+    @Test
+    void refusesOneClusterUnderTwoNames() {
+        CommandResult join =
+                federation.portolan(
+                        "join",
+                        "twin",
+                        "--member-kubeconfig=" + federation.memberKubeconfig("alpha"));
+        assertThat(join.exit()).isOne();
+        assertThat(join.err()).hasLineCount(1).contains("already the member alpha");
+
+        Kubectl control = federation.control();
+        control.apply(
+                "---\n{apiVersion: portolan.dev/v1alpha1, kind: MemberCluster, metadata: {name: twin}, spec: %s}"
+                        .formatted(control.field("membercluster/alpha", "{.spec}")));
+        try {
+            eventually(() ->
+                    assertThat(federation.condition("twin", "Ready"))
+                            .startsWith(
+                                    "False DuplicateCluster this cluster is already the member"
+                                        + " alpha"));
+            assertThat(control.field("membercluster/twin", "{.status.nodeShapes}")).isEmpty();
+        } finally {
+            federation.portolan("unjoin", "twin").success();
+        }
+        assertThat(federation.condition("alpha", "Ready")).startsWith("True");
+    }
+
+    @Test
+    void grantsNoAccessBeyondTheStatedRules() {
+        Kubectl alpha = federation.member("alpha").in("portolan-system");
+        String account = "--as=system:serviceaccount:portolan-system:";
+
+        assertThat(alpha.run("auth", "can-i", "patch", "deployments", account + "portolan"))
+                .isEqualTo("yes");
+        assertThat(
+                        alpha.attempt(
+                                        "auth",
+                                        "can-i",
+                                        "create",
+                                        "rolebindings",
+                                        account + "portolan")
+                                .out())
+                .startsWith("no");
+        assertThat(
+                        alpha.attempt(
+                                        "auth",
+                                        "can-i",
+                                        "list",
+                                        "secrets",
+                                        account + "portolan-agent")
+                                .out())
+                .startsWith("no");
+    }
+
+    @Test
+    void doctorFindsNothingInAHealthyFederation() {
+        federation.awaitHealthy();
+
+        assertThat(federation.portolan("doctor").success())
+                .contains("RBAC", "CRDs", "clock", "DNS", "reachability")
+                .doesNotContain("fix:");
+    }
+
+    @Test
+    @Tag("long")
+    void doctorFindsDamageAndAJoinRepairsIt() {
+        Kubectl beta = federation.member("beta").in("kube-system");
+        beta.run(
+                "patch",
+                "clusterrole/portolan:member",
+                "--type=json",
+                "-p",
+                "[{op: remove, path: /rules/8}]");
+        beta.run("delete", "crd/serviceimports.multicluster.x-k8s.io");
+        beta.apply(
+                beta.get("configmap/coredns").toJson().replace("clusterset.local", "other.local"));
+        beta.run("rollout", "restart", "deployment/coredns");
+        try {
+            eventually(() -> {
+                CommandResult doctor = federation.asMemberAdmin("doctor", "beta");
+                assertThat(doctor.exit()).isOne();
+                assertThat(doctor.out())
+                        .contains(
+                                "may not get poddisruptionbudgets",
+                                "does not serve ServiceImport",
+                                "fix: run `portolan join beta")
+                        .containsPattern("FAILED +DNS");
+            });
+        } finally {
+            federation.join("beta").success();
+        }
+        federation.asMemberAdmin("doctor", "beta").success();
+    }
+
+    @Test
+    @Tag("long")
+    void theLeaderRenewsATokenThatIsDue() {
+        Kubectl system = federation.control().in("portolan-system");
+        String before = system.field("secret/member-alpha", "{.data.token}");
+        String past = Base64.getEncoder().encodeToString(Instant.EPOCH.toString().getBytes(UTF_8));
+
+        system.run(
+                "patch",
+                "secret/member-alpha",
+                "--type=merge",
+                "-p",
+                "data: {renew-after: " + past + "}");
+
+        eventually(() ->
+                assertThat(system.field("secret/member-alpha", "{.data.token}"))
+                        .isNotEqualTo(before));
+        assertThat(federation.portolan("doctor", "alpha").success()).containsPattern("OK +RBAC");
+    }
+
+    @Test
+    @Tag("long")
+    void runsAnExecPluginOnlyInTheCommandLineAndReportsWrongCredentials(@TempDir Path folder)
+            throws IOException {
+        Path plugin =
+                Files.writeString(
+                        folder.resolve("plugin"),
+                        """
+                        touch "$0.ran"
+                        echo '{"apiVersion": "client.authentication.k8s.io/v1", "kind": "ExecCredential", "status": {"token": "wrong"}}'
+                        """);
+        Document config =
+                Document.parse(
+                                federation
+                                        .member("alpha")
+                                        .run("config", "view", "--raw", "-o", "json"))
+                        .edit(root ->
+                                root.withObject("/users/0")
+                                        .putObject("user")
+                                        .putObject("exec")
+                                        .put("apiVersion", "client.authentication.k8s.io/v1")
+                                        .put("command", "/bin/sh")
+                                        .putArray("args")
+                                        .add(plugin.toString()));
+
+        CommandResult join =
+                federation.portolan(
+                        "join",
+                        "alpha",
+                        "--member-kubeconfig="
+                                + Files.writeString(folder.resolve("config"), config.toJson()));
+
+        assertThat(folder.resolve("plugin.ran")).exists();
+        assertThat(join.exit()).isOne();
+        assertThat(join.err()).hasLineCount(1).contains("Unauthorized", "--member-kubeconfig");
+    }
+
+    @Test
+    @Tag("long")
+    void unjoinsAMemberThatIsDownAndOrphansItsWorkloadsLater() throws IOException {
+        Kubectl beta = federation.member("beta").in("orphans");
+        assertThat(
+                        federation
+                                .portolan(
+                                        "unjoin",
+                                        "beta",
+                                        "--member-kubeconfig="
+                                                + federation.memberKubeconfig("alpha"))
+                                .err())
+                .contains("is not the member beta");
+        try (var web = WebExample.deploy(federation, "orphans")) {
+            web.awaitReplicasOn("alpha", "beta", "gamma");
+            String pods = beta.field("pods", "{.items[*].metadata.uid}");
+            federation.lab("cut", "beta");
+            try {
+                assertThat(federation.asMemberAdmin("unjoin", "beta").success())
+                        .contains("beta has left the federation", "To finish");
+                web.awaitReplicasOn("alpha", "gamma");
+            } finally {
+                federation.lab("heal", "beta");
+            }
+
+            federation.asMemberAdmin("unjoin", "beta", "--orphan").success();
+
+            assertThat(beta.field("pods", "{.items[*].metadata.uid}")).isEqualTo(pods);
+            assertThat(beta.get("deployment/web").labels())
+                    .doesNotContainKey("portolan.dev/federation");
+            assertThat(beta.field("services", "{.items[*].metadata.name}")).isEqualTo("web");
+        } finally {
+            beta.run("delete", "namespace", "orphans", "--wait=false");
+            federation.join("beta").success();
+            federation.awaitHealthy();
+        }
+    }
+}

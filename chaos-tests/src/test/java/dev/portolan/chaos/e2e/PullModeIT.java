@@ -1,0 +1,125 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.Federation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+
+/**
+ * A member leaves, and joins again behind a firewall that admits no connection to its API server.
+ */
+@EndToEnd
+class PullModeIT {
+    private final Federation federation;
+
+    PullModeIT(Federation federation) {
+        this.federation = federation;
+    }
+
+    @AfterEach
+    void returnToPushMode() {
+        federation.join("beta", "--mode=push", "--image=localhost/portolan:0.1.0").success();
+        federation.awaitHealthy();
+    }
+
+    @Test
+    void unjoinLeavesNothingAndASecondJoinFinishesTheFirst() throws IOException {
+        Kubectl beta = federation.member("beta");
+        try (var web = WebExample.deploy(federation, "rejoin")) {
+            web.awaitReplicasOn("alpha", "beta", "gamma");
+
+            federation.asMemberAdmin("unjoin", "beta").success();
+
+            assertThat(
+                            federation
+                                    .member("alpha")
+                                    .in("rejoin")
+                                    .field("deployment/web", "{.status.readyReplicas}"))
+                    .isEqualTo("3");
+            assertThat(
+                            beta.run(
+                                    "get",
+                                    "namespaces,clusterroles,clusterrolebindings,services,deployments",
+                                    "-A",
+                                    "-o",
+                                    "name"))
+                    .doesNotContain("portolan");
+            assertThat(beta.in("rejoin").run("get", "deployments,services", "-o", "name"))
+                    .isEmpty();
+            assertThat(beta.in("kube-system").field("configmap/coredns", "{.data.Corefile}"))
+                    .doesNotContain("clusterset");
+
+            CommandResult interrupted = federation.join("beta", "--mode=pull", "--timeout=0");
+            assertThat(interrupted.err())
+                    .contains("the join is not complete", "run the same command again");
+            assertThat(federation.join("beta").success())
+                    .contains("registered in pull mode", "clusterset.local resolves");
+        }
+        behindFirewall(() -> {
+            try (var web = WebExample.deploy(federation, "pulled")) {
+                web.awaitAnswers("alpha", "alpha", "beta", "gamma");
+            }
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void joinsFromPrintedManifestsAndFollowsTheLeader() throws IOException {
+        federation.asMemberAdmin("unjoin", "beta", "--force").success();
+        Kubectl beta = federation.member("beta");
+        String forMember =
+                federation
+                        .join("beta", "--mode=pull", "--dry-run", "-o", "yaml", "--only=member")
+                        .success();
+        String forControl =
+                federation
+                        .join("beta", "--mode=pull", "--dry-run", "-o", "yaml", "--only=control")
+                        .success();
+        assertThat(beta.attempt("get", "namespace/portolan-system").err()).contains("NotFound");
+        assertThat(forMember).contains("# clusterset.local:53 {");
+
+        beta.apply(forMember);
+        federation.control().apply(forControl);
+        beta.apply(federation.portolan("join-token", "beta", "--ttl=1").success());
+        eventually(() ->
+                assertThat(beta.in("portolan-system").run("logs", "deployment/portolan-agent"))
+                        .contains("the join token expired"));
+        beta.apply(federation.portolan("join-token", "beta").success());
+
+        behindFirewall(() -> {
+            eventually(() ->
+                    assertThat(federation.condition("beta", "AgentReady")).startsWith("True"));
+            federation.lab("restart");
+            federation.portolan("nodes", "transfer").success();
+            try (var web = WebExample.deploy(federation, "new-leader")) {
+                web.awaitAnswers("alpha", "alpha", "beta", "gamma");
+            }
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void aJoinWithAMissingImageQuotesTheKubelet() {
+        assertThat(federation.join("beta", "--image=localhost/missing:1", "--timeout=20").err())
+                .contains("the agent cannot start", "localhost/missing:1", "--image");
+    }
+
+    private interface Steps {
+        void run() throws IOException;
+    }
+
+    private void behindFirewall(Steps steps) throws IOException {
+        String rule = " INPUT -i eth0 -p tcp --dport 6443 -j DROP";
+        federation.lab("exec", "beta", "sh", "-c", "iptables -I" + rule);
+        try {
+            steps.run();
+        } finally {
+            federation.lab("exec", "beta", "sh", "-c", "iptables -D" + rule);
+        }
+    }
+}

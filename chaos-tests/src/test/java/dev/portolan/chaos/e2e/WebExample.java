@@ -1,0 +1,59 @@
+package dev.portolan.chaos.e2e;
+
+import static dev.portolan.chaos.e2e.Federation.eventually;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+
+/** The service of the getting-started guide, in a namespace of the test's choice. */
+record WebExample(Federation federation, String namespace) implements AutoCloseable {
+    static WebExample deploy(Federation federation, String namespace) throws IOException {
+        federation
+                .control()
+                .apply(
+                        Files.readString(Federation.ROOT.resolve("deploy/examples/web.yaml"))
+                                .replace("shop", namespace));
+        return new WebExample(federation, namespace);
+    }
+
+    /** Waits until exactly these members share the six replicas, all of them ready. */
+    void awaitReplicasOn(String... members) {
+        for (String member : members) {
+            eventually(() ->
+                    assertThat(
+                                    federation
+                                            .member(member)
+                                            .in(namespace)
+                                            .field("deployment/web", "{.status.readyReplicas}"))
+                            .isEqualTo(Integer.toString(6 / members.length)));
+        }
+    }
+
+    /** Waits until 30 calls by name from a pod all succeed, and reach exactly these members. */
+    void awaitAnswers(String from, String... members) {
+        String calls =
+                "for i in $(seq 30); do timeout 3 wget -qO- web."
+                        + namespace
+                        + ".svc.clusterset.local || exit; done";
+        eventually(() ->
+                assertThat(
+                                federation
+                                        .member(from)
+                                        .in(namespace)
+                                        .exec("deployment/web", calls)
+                                        .lines()
+                                        .map(this::memberOf))
+                        .containsOnly(members));
+    }
+
+    private String memberOf(String answer) {
+        return Federation.MEMBERS.stream().filter(answer::contains).findFirst().orElse(answer);
+    }
+
+    @Override
+    public void close() {
+        federation.control().run("delete", "namespace", namespace, "--wait=false");
+    }
+}

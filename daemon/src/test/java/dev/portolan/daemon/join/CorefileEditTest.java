@@ -1,0 +1,43 @@
+package dev.portolan.daemon.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+class CorefileEditTest {
+    private static final String COREFILE =
+            ".:5353 {\n    # clusterset.local is not served\n    kubernetes cluster.local\n}\n";
+
+    @Test
+    void addsOneBlockOnTheServersPortAndRemovesItWithoutATrace() {
+        String edited = forwarding(forwarding(COREFILE, "10.0.0.1:53"), "10.0.0.2:1053");
+
+        assertThat(edited)
+                .containsOnlyOnce("clusterset.local:5353 {")
+                .contains("forward . 10.0.0.2:1053")
+                .doesNotContain("10.0.0.1");
+        assertThat(CorefileEdit.servesZoneAlready(edited)).isFalse();
+        assertThat(CorefileEdit.without(edited)).isEqualTo(COREFILE);
+    }
+
+    @Test
+    void recognisesAnotherOwnerOfTheZone() {
+        assertThat(CorefileEdit.servesZoneAlready(COREFILE + "clusterset.local:53 {\n}")).isTrue();
+    }
+
+    @Test
+    void recognisesTheImportsOfK3sAndAks() {
+        assertThat(CorefileEdit.importsCustomServers(COREFILE)).isFalse();
+        assertThat(
+                        CorefileEdit.importsCustomServers(
+                                COREFILE + "import /etc/coredns/custom/*.server"))
+                .isTrue();
+        assertThat(CorefileEdit.importsCustomServers(COREFILE + "import custom/*.server")).isTrue();
+    }
+
+    private static String forwarding(String corefile, String resolver) {
+        return CorefileEdit.with(corefile, CorefileEdit.block(corefile, List.of(resolver)));
+    }
+}

@@ -1,0 +1,138 @@
+package dev.portolan.daemon.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.model.cluster.Adoption;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.ConnectionMode;
+import dev.portolan.model.cluster.MemberCluster;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import picocli.CommandLine;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+class JoinPlannerTest {
+    private static final ClusterName NAME = new ClusterName("fra");
+    private static final Kubeconfig CONTROL =
+            new Kubeconfig(URI.create("https://192.0.2.1:8443"), "ca", "token", "default");
+    private static final NodeTopology NODES =
+            NodeTopology.of(
+                    KubectlApply.read(
+                            "nodes",
+                            """
+                            metadata: {labels: {topology.kubernetes.io/region: europe-west3, topology.kubernetes.io/zone: a}}
+                            spec: {providerID: "gce://project/a/one", podCIDRs: [10.244.0.0/24]}
+                            status: {addresses: [{address: 10.0.0.5}, {address: one.internal}, {address: "fd00::5"}]}
+                            """));
+
+    private final List<MemberCluster> members = new ArrayList<>();
+    private Optional<Installation> installed = Optional.empty();
+
+    @Test
+    void readsLocationAndNetworksFromTheNodes() {
+        MemberCluster.Spec spec = spec();
+
+        assertThat(List.of(spec.provider(), spec.region())).containsExactly("gcp", "europe-west3");
+        assertThat(spec.zones()).containsExactly("a");
+        assertThat(spec.networks()).containsExactly("10.0.0.5/32", "fd00::5/128", "10.244.0.0/24");
+    }
+
+    @Test
+    void leavesOutAPodSubnetThatAnotherMemberHas() {
+        addMember("lon", "other", "networks: [10.244.0.0/16]");
+
+        assertThat(spec().networks()).containsExactly("10.0.0.5/32", "fd00::5/128");
+    }
+
+    @Test
+    void aSecondJoinKeepsTheSettingsOfTheFirst() {
+        Installation first =
+                plan("--mode=Pull", "--image=mine:1", "--control-address=[fd00::1]:9443")
+                        .installation(CONTROL);
+        installed = Optional.of(Installation.read(first.toConfigMap()));
+        addMember("fra", "id", "region: chosen");
+
+        assertThat(plan().installation(CONTROL)).isEqualTo(first);
+        assertThat(spec().region()).isEqualTo("chosen");
+        assertThat(spec("--region=new").region()).isEqualTo("new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lon, id, already the member lon", "fra, other, is another cluster"})
+    void refusesATakenClusterOrName(String member, String id, String error) {
+        addMember(member, id, "");
+
+        assertThatThrownBy(this::plan).hasMessageContaining(error);
+    }
+
+    @Test
+    void takesAClusterFromAnotherFederationOnlyWithAdopt() {
+        installed =
+                Optional.of(
+                        new Installation(
+                                NAME,
+                                "lost",
+                                ConnectionMode.Push,
+                                "mine:1",
+                                List.of(URI.create("https://192.0.2.9:8443")),
+                                "old",
+                                List.of("192.0.2.9:1053")));
+
+        assertThatThrownBy(this::plan).hasMessageContaining("another federation");
+        assertThat(Adoption.isAllowedBy(plan("--adopt").memberCluster())).isTrue();
+        assertThat(plan("--adopt").installation(CONTROL).resolvers())
+                .containsExactly("192.0.2.1:1053");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--network, 10.0.0.0/33",
+        "--gateway, 10.0.0.1:99999",
+        "--resolver, a b",
+        "--control-address, https://10.0.0.1"
+    })
+    void namesTheOptionThatIsWrong(String option, String value) {
+        JoinPlanner planner = plan(option, value);
+
+        assertThatThrownBy(
+                        () -> {
+                            planner.installation(CONTROL);
+                            planner.memberCluster();
+                        })
+                .isInstanceOf(ClientException.class)
+                .hasMessageStartingWith(option + " must be");
+    }
+
+    private void addMember(String name, String id, String spec) {
+        members.add(
+                MemberCluster.read(
+                        KubectlApply.read(
+                                        name,
+                                        "{metadata: {name: %s}, status: {clusterId: %s}, spec: {endpoint: 'https://x', %s}}"
+                                                .formatted(name, id, spec))
+                                .getFirst()));
+    }
+
+    private MemberCluster.Spec spec(String... options) {
+        return MemberCluster.read(plan(options).memberCluster()).spec();
+    }
+
+    private JoinPlanner plan(String... options) {
+        return new JoinPlanner(
+                NAME,
+                CommandLine.populateCommand(new JoinOptions(), options),
+                new JoinPlanner.Facts(
+                        "id", "https://10.0.0.5:6443", NODES, installed, "ours", members));
+    }
+}

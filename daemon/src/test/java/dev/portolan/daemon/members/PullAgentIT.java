@@ -1,0 +1,257 @@
+package dev.portolan.daemon.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.portolan.daemon.Lifecycle;
+import dev.portolan.daemon.PortolanNode;
+import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.daemon.client.KubectlApply;
+import dev.portolan.daemon.demo.TestFederation;
+import dev.portolan.daemon.join.MemberRegistry;
+import dev.portolan.members.connect.MemberApi;
+import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.MemberConnection;
+import dev.portolan.members.connect.MemberCredentials;
+import dev.portolan.members.connect.SecretKeys;
+import dev.portolan.members.pull.JoinToken;
+import dev.portolan.members.pull.PullAgent;
+import dev.portolan.members.pull.PullOptions;
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.simulator.FleetPlan;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+
+/** A real control node and agent, with a member whose endpoint leads nowhere without the tunnel. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PullAgentIT {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final ClusterName NAME = new ClusterName("edge");
+    private static final Namespace DEFAULT = Namespace.of("default");
+
+    private final Lifecycle parts = new Lifecycle();
+    private final MemberClients clients = parts.add("clients", new MemberClients(SOON));
+    private final ApiMember member = parts.add("member", new ApiMember("edge"));
+    private volatile Duration agentClockOffset = Duration.ZERO;
+    private TestFederation federation;
+    private PortolanNode node;
+
+    @BeforeAll
+    void join() throws Exception {
+        federation =
+                parts.add(
+                        "federation",
+                        TestFederation.start(FleetPlan.demo().first(1).onFreePorts(97), 1));
+        node = federation.nodes().getFirst();
+        member.put(
+                ResourceType.NAMESPACES,
+                KubectlApply.read(
+                                "namespace",
+                                "{apiVersion: v1, kind: Namespace, metadata: {name:"
+                                    + " portolan-system}}")
+                        .getFirst());
+        MemberConnection own = connect(member.url(), member.credentials());
+        for (Document secret :
+                List.of(
+                        register("edge").memberSecret(),
+                        SecretKeys.create(systemSecret("portolan-agent"), Map.of()))) {
+            own.api()
+                    .require(
+                            "create",
+                            own.api()
+                                    .send(
+                                            "POST",
+                                            "api/v1/namespaces/portolan-system/secrets",
+                                            "application/json",
+                                            secret));
+        }
+        var options =
+                new PullOptions(
+                        List.of(URI.create("https://127.0.0.1:1"), URI.create(node.api().url())),
+                        node.authority().certificatePem(),
+                        URI.create(member.url()),
+                        member.credentials().authority().orElseThrow());
+        var agent =
+                new FutureTask<>(() -> {
+                    new PullAgent(
+                                    own,
+                                    options,
+                                    clients.vertx(),
+                                    () -> Instant.now().plus(agentClockOffset))
+                            .run();
+                    return true;
+                });
+        parts.add("agent", Thread.startVirtualThread(agent)::interrupt);
+        await().atMost(SOON)
+                .until(() -> new MemberRegistry(federation.client()).require(NAME).isReady());
+    }
+
+    @AfterAll
+    void stop() {
+        parts.close();
+    }
+
+    @Test
+    void aLargeObjectPassesTheTunnelAndItsStatusReturns() {
+        byte[] noise = new byte[100_000];
+        new Random(1).nextBytes(noise);
+        String value = HexFormat.of().formatHex(noise);
+        federation.apply(
+                DEFAULT,
+                """
+                apiVersion: portolan.dev/v1alpha1
+                kind: PlacementPolicy
+                metadata: {name: all}
+                spec: {resourceSelectors: [{apiVersion: v1, kind: ConfigMap}]}
+                ---
+                {apiVersion: v1, kind: ConfigMap, metadata: {name: large}, data: {value: "%s"}}
+                """
+                        .formatted(value));
+
+        await().atMost(SOON)
+                .until(() ->
+                        federation.placement(DEFAULT, "large-configmap").stream()
+                                .flatMap(placement -> placement.status().clusters().stream())
+                                .anyMatch(status ->
+                                        status.cluster().equals(NAME)
+                                                && status.applied().isPresent()));
+        assertThat(
+                        member.find(ResourceType.CONFIG_MAPS, "default", "large")
+                                .orElseThrow()
+                                .text("data", "value"))
+                .isEqualTo(value);
+    }
+
+    @Test
+    void theAgentsCertificateOpensNeitherTheApiNorAnotherMembersTunnel() {
+        register("other");
+        var certificate =
+                new MemberCredentials.ClientCertificate(
+                        identity("certificate"),
+                        "-----BEGIN PRIVATE KEY-----\n"
+                                + identity("private-key")
+                                + "\n-----END PRIVATE KEY-----\n");
+
+        assertThat(
+                        controlApi(Optional.of(certificate))
+                                .get("apis/portolan.dev/v1alpha1/memberclusters")
+                                .code())
+                .isEqualTo(401);
+        assertThat(
+                        controlApi(Optional.of(certificate))
+                                .get("portolan/v1/agents/other/tunnel")
+                                .code())
+                .isEqualTo(403);
+        assertThat(
+                        controlApi(Optional.of(certificate))
+                                .get("portolan/v1/agents/edge/tunnel")
+                                .code())
+                .as("authorised, but no WebSocket")
+                .isEqualTo(400);
+    }
+
+    @Test
+    void strangersGetNoTunnelAndTheirRequestsAreBounded() throws IOException {
+        String path = "portolan/v1/agents/edge/";
+
+        assertThat(controlApi(Optional.empty()).get(path + "tunnel").code()).isEqualTo(403);
+        assertThat(
+                        controlApi(Optional.empty())
+                                .send(
+                                        "POST",
+                                        path + "registration",
+                                        "application/json",
+                                        Document.empty())
+                                .code())
+                .isEqualTo(400);
+        try (Socket socket =
+                ControlClient.trusting(node.authority().certificatePem())
+                        .getSocketFactory()
+                        .createSocket(InetAddress.getLoopbackAddress(), node.api().port())) {
+            socket.getOutputStream()
+                    .write(
+                            ("POST /"
+                                            + path
+                                            + "registration HTTP/1.1\r\n"
+                                            + "Host: x\r\n"
+                                            + "Content-Length: 999999999\r\n\r\n")
+                                    .getBytes(UTF_8));
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .startsWith("HTTP/1.1 413");
+        }
+    }
+
+    @Test
+    void theAgentRenewsItsCertificate() {
+        String before = identity("certificate");
+
+        agentClockOffset = Duration.ofHours(9);
+
+        await().atMost(SOON).until(() -> !identity("certificate").equals(before));
+    }
+
+    private JoinToken register(String name) {
+        new KubectlApply(federation.client())
+                .apply(
+                        KubectlApply.read(
+                                        name,
+                                        """
+                                        apiVersion: portolan.dev/v1alpha1
+                                        kind: MemberCluster
+                                        metadata: {name: %s}
+                                        spec: {mode: Pull, endpoint: "https://localhost:1", credentialsRef: {namespace: portolan-system, name: %s}}
+                                        """
+                                                .formatted(name, name))
+                                .getFirst());
+        return new MemberRegistry(federation.client())
+                .issueJoinToken(systemSecret(name), Duration.ofMinutes(5));
+    }
+
+    private String identity(String key) {
+        return new SecretKeys(
+                        member.find(ResourceType.SECRETS, "portolan-system", "portolan-agent")
+                                .orElseThrow())
+                .value(key)
+                .orElseThrow();
+    }
+
+    private MemberApi controlApi(Optional<MemberCredentials.ClientCertificate> certificate) {
+        return connect(
+                        node.api().url(),
+                        new MemberCredentials(
+                                Optional.of(node.authority().certificatePem()),
+                                Optional.empty(),
+                                certificate))
+                .api();
+    }
+
+    private MemberConnection connect(String url, MemberCredentials credentials) {
+        return parts.add(url, new MemberConnection(NAME, clients.open(url, credentials), SOON));
+    }
+
+    private static ResourceKey systemSecret(String name) {
+        return new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, name);
+    }
+}
