@@ -4,6 +4,7 @@ import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.agent.Peer;
 import dev.portolan.members.apply.ManifestApplier;
 import dev.portolan.members.apply.World;
+import dev.portolan.members.connect.Debounce;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.Signal;
 import dev.portolan.members.imports.ExportReporter;
@@ -44,6 +45,7 @@ final class MemberSession implements AutoCloseable {
     /** Changes of a member's objects that come together are observed together. */
     private static final Duration GATHER = Duration.ofMillis(20);
 
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(750);
     private static final Duration UNTIL_SYNCED = Duration.ofMillis(200);
     private static final Duration CLOSING = Duration.ofSeconds(5);
 
@@ -158,9 +160,10 @@ final class MemberSession implements AutoCloseable {
 
     private void observe() throws InterruptedException {
         boolean synced = false;
+        var debounce = new Debounce(GATHER, LONGEST_PAUSE);
         while (true) {
             observer.changed().await(synced ? options.resync() : UNTIL_SYNCED);
-            Thread.sleep(GATHER);
+            debounce.beforePass();
             FederationPicture picture = pictures.get();
             var gateway =
                     Optional.ofNullable(picture.members().get(connection.member()))
@@ -169,6 +172,7 @@ final class MemberSession implements AutoCloseable {
                     observer.observe(
                             new MemberObserver.Context(
                                     picture.intents(), picture.exports(), gateway));
+            debounce.afterPass();
             if (synced && leadership.leading().isPresent()) {
                 refusals.record(board.view(connection.member()), picture.intents());
                 exports.report(

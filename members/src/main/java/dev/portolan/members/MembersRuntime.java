@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class MembersRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembersRuntime.class);
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
     private static final Duration CLOSING = Duration.ofSeconds(5);
 
     /** What changes often and means nothing here. */
@@ -128,7 +129,7 @@ public final class MembersRuntime implements AutoCloseable {
     }
 
     private void follow() {
-        var debounce = new Debounce(Duration.ZERO);
+        var debounce = new Debounce(Duration.ZERO, LONGEST_PAUSE);
         try {
             while (true) {
                 changes.await(options.resync());

@@ -77,9 +77,9 @@ final class Doubts {
                 doubtful.add(Workloads.placementOf(event.object()));
                 noteLabels(event);
             }
-            case NAMESPACE -> {
+            case DEPENDENTS -> {
                 doubtful.add(Workloads.placementOf(event.object()));
-                doubtful.addAll(workloads.readIn(key.namespace()));
+                doubtful.addAll(workloads.dependentOn(event.object()));
             }
             case PLACEMENT -> {
                 if (!underWay.isIn(key, mirror.placement(key))) {

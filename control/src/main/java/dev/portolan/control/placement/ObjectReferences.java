@@ -32,7 +32,7 @@ final class ObjectReferences {
         }
     }
 
-    private static final String DEFAULT_ACCOUNT = "default";
+    static final String DEFAULT_ACCOUNT = "default";
 
     private static final Fields CLAIMS =
             Fields.of(ResourceType.VOLUME_CLAIMS, "volumes/*/persistentVolumeClaim/claimName");

@@ -27,8 +27,8 @@ final class Triggers {
         NOTHING,
         /** The object itself. */
         OBJECT,
-        /** Every workload in its namespace, and the object itself. */
-        NAMESPACE,
+        /** The object, and the workloads that depend on it. */
+        DEPENDENTS,
         /** The placement's own template. */
         PLACEMENT,
         /** The workload that an application protects. */
@@ -85,12 +85,12 @@ final class Triggers {
         }
         if (type.equals(ResourceType.SERVICES) || type.equals(ResourceType.VOLUME_CLAIMS)) {
             return differs(event, "spec") || differs(event, "metadata", "labels")
-                    ? Reach.NAMESPACE
+                    ? Reach.DEPENDENTS
                     : Reach.NOTHING;
         }
         if (type.equals(ResourceType.SERVICE_ACCOUNTS)
                 && (differs(event, "secrets") || differs(event, "imagePullSecrets"))) {
-            return Reach.NAMESPACE;
+            return Reach.DEPENDENTS;
         }
         return Templates.canBePlaced(event.object().key()) && differsAsTemplate(event)
                 ? Reach.OBJECT

@@ -9,6 +9,7 @@ import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.NodeConstraints;
 import dev.portolan.model.workload.Priority;
 import dev.portolan.model.workload.ServiceRef;
@@ -42,6 +43,17 @@ record WorkloadReader(
     /** Whether the object has pods; the others are carried to every cluster that is allowed. */
     static boolean isWorkload(Document object) {
         return PodTemplate.isIn(object);
+    }
+
+    /** Returns true for a Service of the workload, and for the default ServiceAccount. */
+    static boolean mayUseImplicitly(Document workload, StoredObject object) {
+        ResourceKey key = object.key();
+        if (key.type().equals(ResourceType.SERVICES)) {
+            return key.name().equals(workload.text("spec", "serviceName"))
+                    || selects(object.content(), PodTemplate.of(workload).labels());
+        }
+        return key.type().equals(ResourceType.SERVICE_ACCOUNTS)
+                && key.name().equals(ObjectReferences.DEFAULT_ACCOUNT);
     }
 
     static WorkloadRef ref(Document object) {

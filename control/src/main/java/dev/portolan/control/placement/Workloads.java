@@ -2,7 +2,6 @@ package dev.portolan.control.placement;
 
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.DocumentException;
-import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.StoredObject;
 import dev.portolan.model.workload.JobOutcome;
@@ -10,6 +9,7 @@ import dev.portolan.model.workload.Workload;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,11 +61,22 @@ final class Workloads {
         return templates.keySet();
     }
 
-    /** The placements of workloads that were read in a namespace. */
-    List<ResourceKey> readIn(Namespace namespace) {
-        return read.keySet().stream()
-                .filter(placement -> placement.namespace().equals(namespace))
-                .toList();
+    /** Returns the placements whose workloads depend on an object, or may start to. */
+    List<ResourceKey> dependentOn(StoredObject object) {
+        List<ResourceKey> dependents = new ArrayList<>();
+        read.forEach((placement, workload) -> {
+            if (placement.namespace().equals(object.key().namespace())
+                    && workload.request().pods() > 0
+                    && (workload.dependencies().contains(object.key())
+                            || template(placement)
+                                    .filter(template ->
+                                            WorkloadReader.mayUseImplicitly(
+                                                    template.content(), object))
+                                    .isPresent())) {
+                dependents.add(placement);
+            }
+        });
+        return dependents;
     }
 
     /** Returns the template to place; empty if it is missing, terminating, or a finished Job. */

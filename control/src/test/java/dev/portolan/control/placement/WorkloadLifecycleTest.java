@@ -31,6 +31,18 @@ class WorkloadLifecycleTest {
     private final Document web = Manifests.deployment("web", 2, "100m");
 
     @Test
+    void aServiceConcernsOnlyTheWorkloadsThatItSelects() {
+        story.apply(web);
+        decider.asked.clear();
+        story.apply(Manifests.service("other"));
+        assertThat(decider.asked).isEmpty();
+        story.apply(Manifests.service("web"));
+        assertThat(story.find("web-deployment").orElseThrow().spec().dependencies()).hasSize(2);
+        story.delete(Manifests.service("web"));
+        assertThat(story.find("web-deployment").orElseThrow().spec().dependencies()).hasSize(1);
+    }
+
+    @Test
     void aDaemonSetIsNeverDivided() {
         story.apply(web.edit(root -> root.put("kind", "DaemonSet")));
         assertThat(decider.asked.getLast().policy().spec().replicas())

@@ -35,6 +35,7 @@ public final class Reporter {
     /** Transactions that share one log entry, and so one fsync and one round of replication. */
     private static final int BATCH_SIZE = 32;
 
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(750);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
 
     private final ResourceStore store;
@@ -45,7 +46,7 @@ public final class Reporter {
     private final Duration resync;
     private final InstantSource clock;
     private final Signal signal = new Signal();
-    private final Debounce debounce = new Debounce(GATHER);
+    private final Debounce debounce = new Debounce(GATHER, LONGEST_PAUSE);
 
     public Reporter(
             ResourceStore store,

@@ -18,6 +18,14 @@ public record ResourceKey(ResourceType type, Namespace namespace, String name)
         return byNamespace != 0 ? byNamespace : name.compareTo(other.name);
     }
 
+    /**
+     * Spreads numbered names, whose consecutive hashes form long probe runs in {@code Map.copyOf}.
+     */
+    @Override
+    public int hashCode() {
+        return ((type.hashCode() * 31 + namespace.hashCode()) * 31 + name.hashCode()) * 0x9E3779B9;
+    }
+
     @Override
     public String toString() {
         return namespace.isNone() ? type + " " + name : type + " " + namespace + "/" + name;
