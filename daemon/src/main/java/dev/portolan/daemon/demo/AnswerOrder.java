@@ -50,7 +50,7 @@ final class AnswerOrder {
 
     void play() throws InterruptedException {
         narrator.chapter("A pod in " + client + " asks for the shop");
-        boolean several = patience.until(SETTLED, () -> answer().size() > 1);
+        boolean several = patience.until(SETTLED, () -> startsWithTheNearest(answer()));
         checks.that(several, "several members are offered, the nearest first: " + answer());
         if (!several) {
             return;
@@ -58,6 +58,15 @@ final class AnswerOrder {
         narrator.show(world.why(name, client));
         longerWay(answer().getFirst());
         fullMember(answer().getFirst());
+    }
+
+    /** Compares with the simulated network: the load of the start inflates the first probes. */
+    private boolean startsWithTheNearest(List<ClusterName> answer) {
+        return answer.size() > 1
+                && answer.stream()
+                        .allMatch(other ->
+                                world.roundTrip(client, answer.getFirst())
+                                        <= world.roundTrip(client, other));
     }
 
     private void longerWay(ClusterName nearest) throws InterruptedException {

@@ -7,10 +7,12 @@ import dev.portolan.model.cluster.LatencySample.Rise;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Filters measured round trips before they are stored. Jitter is dropped. An increase is stored at
@@ -35,6 +37,15 @@ final class LatencyDamping {
                 .map(sample -> sample.withRise(Optional.empty()))
                 .map(sample -> next(known.getOrDefault(sample.to(), sample), sample, now))
                 .toList();
+    }
+
+    /** Returns the time until the next increase has lasted long enough, at most {@code limit}. */
+    static Duration untilNextHoldEnds(Stream<LatencySample> stored, Instant now, Duration limit) {
+        return stored.flatMap(sample -> sample.rise().stream())
+                .map(rise -> Duration.between(now, rise.since().plus(HOLD)))
+                .filter(left -> left.isPositive() && left.compareTo(limit) < 0)
+                .min(Comparator.naturalOrder())
+                .orElse(limit);
     }
 
     private static LatencySample next(LatencySample stored, LatencySample measured, Instant now) {

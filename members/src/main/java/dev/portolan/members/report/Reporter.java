@@ -16,6 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
@@ -48,6 +49,9 @@ public final class Reporter {
     private final Signal signal = new Signal();
     private final Debounce debounce = new Debounce(GATHER, LONGEST_PAUSE);
 
+    /** The longest wait for the next pass. Only the thread in {@link #run} uses it. */
+    private Duration nextPassIn;
+
     public Reporter(
             ResourceStore store,
             Leadership leadership,
@@ -62,6 +66,7 @@ public final class Reporter {
         this.pictures = pictures;
         this.planner = new ReportPlanner(federation, options);
         this.resync = options.resync();
+        this.nextPassIn = resync;
         this.clock = clock;
         board.onChange((_, _) -> signal.raise());
     }
@@ -75,7 +80,8 @@ public final class Reporter {
     public void run() {
         try {
             while (true) {
-                signal.await(resync);
+                signal.await(nextPassIn);
+                nextPassIn = resync;
                 debounce.beforePass();
                 if (leadership.leading().isPresent() && !pass()) {
                     Thread.sleep(PAUSE_AFTER_FAILURE);
@@ -90,8 +96,13 @@ public final class Reporter {
     /** Whether the store took what it was given, conflicts aside. */
     private boolean pass() {
         try {
-            List<List<Write>> transactions =
-                    planner.plan(pictures.get(), board.all(), clock.instant());
+            FederationPicture picture = pictures.get();
+            Instant now = clock.instant();
+            List<List<Write>> transactions = planner.plan(picture, board.all(), now);
+            var latencies =
+                    picture.members().values().stream()
+                            .flatMap(member -> member.cluster().status().latency().stream());
+            nextPassIn = LatencyDamping.untilNextHoldEnds(latencies, now, resync);
             debounce.afterPass();
             if (!writeAll(transactions, store::write)) {
                 signal.raise();

@@ -9,9 +9,12 @@ import dev.portolan.model.resource.Json;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 class LatencyDampingTest {
     @ParameterizedTest(name = "{0}")
@@ -35,5 +38,19 @@ class LatencyDampingTest {
             sustained.add(Long.toString(Math.round(next.sustainedMillis())));
         }
         assertThat(String.join(" ", sustained)).as(name).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 20", "25, 5", "31, 20"})
+    void wakesTheReporterWhenAHoldEnds(long elapsedSeconds, long waitSeconds) {
+        var risen =
+                new LatencySample(new ClusterName("lon"), 90, 90, 5, Instant.EPOCH)
+                        .withRise(Optional.of(new LatencySample.Rise(20, 90, Instant.EPOCH)));
+        assertThat(
+                        LatencyDamping.untilNextHoldEnds(
+                                Stream.of(risen),
+                                Instant.ofEpochSecond(elapsedSeconds),
+                                Duration.ofSeconds(20)))
+                .hasSeconds(waitSeconds);
     }
 }
