@@ -7,6 +7,7 @@ import dev.portolan.benchmarks.dns.DnsArea;
 import dev.portolan.benchmarks.members.IdleMembersArea;
 import dev.portolan.benchmarks.members.LostMemberArea;
 import dev.portolan.benchmarks.members.MembersArea;
+import dev.portolan.benchmarks.members.RealMembersArea;
 import dev.portolan.benchmarks.placement.PlacementArea;
 import dev.portolan.benchmarks.volumes.VolumesArea;
 
@@ -44,6 +45,7 @@ public final class Bench implements Callable<Integer> {
                     new MembersArea(),
                     new LostMemberArea(),
                     new IdleMembersArea(),
+                    new RealMembersArea(),
                     new VolumesArea());
 
     @Spec private CommandSpec spec;

@@ -2,6 +2,8 @@ package dev.portolan.members;
 
 import dev.portolan.model.control.Term;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 
 import java.security.MessageDigest;
@@ -47,6 +49,13 @@ public final class Marks {
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
 
     private Marks() {}
+
+    /** Returns true for objects that a member has anyway. They are added to, and never deleted. */
+    public static boolean isShared(ResourceKey key) {
+        return key.type().equals(ResourceType.NAMESPACES)
+                || (key.type().equals(ResourceType.SERVICE_ACCOUNTS)
+                        && key.name().equals("default"));
+    }
 
     /** Returns true for a ServiceImport, Service or EndpointSlice that stands for an import. */
     public static boolean isImport(Document object) {

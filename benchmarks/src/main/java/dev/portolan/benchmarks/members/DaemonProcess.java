@@ -60,7 +60,11 @@ record DaemonProcess(ChildProcess process, ControlClient api) implements AutoClo
 
     /** Reads the resident set size from Linux's {@code /proc}. */
     double residentMebibytes() throws IOException {
-        return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "status")).stream()
+        return residentMebibytes(process.pid());
+    }
+
+    static double residentMebibytes(long pid) throws IOException {
+        return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
                 .filter(line -> line.startsWith("VmRSS:"))
                 .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0)
                 .findFirst()

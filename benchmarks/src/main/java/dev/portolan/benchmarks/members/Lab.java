@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +17,9 @@ final class Lab implements AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofMinutes(15);
 
+    private static final String NAME = System.getenv().getOrDefault("PORTOLAN_LAB", "lab");
+    private static final Path TEMP = Path.of(System.getenv().getOrDefault("TMPDIR", "/tmp"));
+
     private final boolean startedHere;
 
     private Lab(boolean startedHere) {
@@ -25,11 +27,7 @@ final class Lab implements AutoCloseable {
     }
 
     static Lab open() throws IOException {
-        Map<String, String> environment = System.getenv();
-        Path home =
-                Path.of(
-                        environment.getOrDefault("TMPDIR", "/tmp"),
-                        "portolan-" + environment.getOrDefault("PORTOLAN_LAB", "lab"));
+        Path home = TEMP.resolve("portolan-" + NAME);
         var lab = new Lab(!Files.exists(home));
         if (lab.startedHere) {
             try {
@@ -40,6 +38,10 @@ final class Lab implements AutoCloseable {
             }
         }
         return lab;
+    }
+
+    static Path clusterFolder(String member) {
+        return TEMP.resolve(NAME.equals("lab") ? "real-clusters" : "real-clusters-" + NAME, member);
     }
 
     /** Runs kubectl against a member or {@link #CONTROL}, and returns its standard output. */

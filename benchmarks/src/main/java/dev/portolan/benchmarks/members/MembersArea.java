@@ -54,9 +54,7 @@ public final class MembersArea implements Area {
         rows.addAll(new LostMemberArea().run(quick));
         rows.addAll(new IdleMembersArea().run(quick));
         if (!quick) {
-            try (Lab lab = Lab.open()) {
-                rows.addAll(new RealPropagation(lab, 500).measure());
-            }
+            rows.addAll(new RealMembersArea().run(false));
         }
         return rows;
     }

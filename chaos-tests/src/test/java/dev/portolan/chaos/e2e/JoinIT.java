@@ -46,7 +46,7 @@ class JoinIT {
                     assertThat(federation.condition("twin", "Ready"))
                             .startsWith(
                                     "False DuplicateCluster this cluster is already the member"
-                                        + " alpha"));
+                                            + " alpha"));
             assertThat(control.field("membercluster/twin", "{.status.nodeShapes}")).isEmpty();
         } finally {
             federation.portolan("unjoin", "twin").success();
@@ -196,6 +196,8 @@ class JoinIT {
             String pods = beta.field("pods", "{.items[*].metadata.uid}");
             federation.lab("cut", "beta");
             try {
+                eventually(() ->
+                        assertThat(federation.condition("beta", "Ready")).startsWith("False"));
                 assertThat(federation.asMemberAdmin("unjoin", "beta").success())
                         .contains("beta has left the federation", "To finish");
                 web.awaitReplicasOn("alpha", "gamma");

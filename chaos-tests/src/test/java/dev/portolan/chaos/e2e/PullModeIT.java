@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.util.List;
 
 /**
  * A member leaves, and joins again behind a firewall that admits no connection to its API server.
@@ -70,7 +71,7 @@ class PullModeIT {
     @Test
     @Tag("long")
     void joinsFromPrintedManifestsAndFollowsTheLeader() throws IOException {
-        federation.asMemberAdmin("unjoin", "beta", "--force").success();
+        unjoinKeepsTheClaimsOfAStatefulSet();
         Kubectl beta = federation.member("beta");
         String forMember =
                 federation
@@ -107,6 +108,49 @@ class PullModeIT {
     void aJoinWithAMissingImageQuotesTheKubelet() {
         assertThat(federation.join("beta", "--image=localhost/missing:1", "--timeout=20").err())
                 .contains("the agent cannot start", "localhost/missing:1", "--image");
+    }
+
+    private void unjoinKeepsTheClaimsOfAStatefulSet() {
+        Kubectl beta = federation.member("beta").in("books");
+        federation
+                .control()
+                .in("books")
+                .apply(
+                        """
+                        apiVersion: v1
+                        kind: Namespace
+                        metadata: {name: books}
+                        ---
+                        apiVersion: portolan.dev/v1alpha1
+                        kind: PlacementPolicy
+                        metadata: {name: books}
+                        spec: {resourceSelectors: [{apiVersion: apps/v1, kind: StatefulSet}], clusterAffinity: {clusterNames: [beta]}}
+                        ---
+                        apiVersion: apps/v1
+                        kind: StatefulSet
+                        metadata: {name: books}
+                        spec:
+                          serviceName: books
+                          persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}
+                          selector: {matchLabels: {app: books}}
+                          template:
+                            metadata: {labels: {app: books}}
+                            spec: {containers: [{name: main, image: "busybox:1", command: [sleep, "3600"]}]}
+                          volumeClaimTemplates:
+                          - {metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}
+                        """);
+        eventually(() ->
+                assertThat(beta.field("pvc/data-books-0", "{.metadata.ownerReferences}"))
+                        .isNotEmpty());
+
+        assertThat(federation.asMemberAdmin("unjoin", "beta").err())
+                .contains("workloads remain on it");
+        federation.asMemberAdmin("unjoin", "beta", "--force").success();
+
+        assertThat(beta.field("statefulsets", "{.items[*]}")).isEmpty();
+        assertThat(beta.field("pvc/data-books-0", "{.metadata.deletionTimestamp}")).isEmpty();
+        List.of(federation.control(), beta)
+                .forEach(cluster -> cluster.run("delete", "namespace", "books", "--wait=false"));
     }
 
     private interface Steps {

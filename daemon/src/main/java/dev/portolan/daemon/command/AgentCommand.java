@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
+import java.util.function.BooleanSupplier;
 
 /** {@code portolan agent}: the process that {@code portolan join} runs in a pod of each member. */
 @Command(
@@ -100,7 +101,12 @@ public final class AgentCommand implements Callable<Integer> {
         Vertx vertx = clients.vertx();
         var connection = new MemberConnection(member, clients.open(inCluster), TIMEOUT);
         var api = new KubernetesAgentApi(connection);
-        answerProbes(vertx);
+        Optional<PullAgent> pull =
+                controlNodes.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(
+                                new PullAgent(connection, pullOptions(inCluster), vertx, clock));
+        answerProbes(vertx, () -> pull.map(PullAgent::hasConnected).orElse(true));
         lifecycle.add(
                 "agent",
                 MemberAgent.start(
@@ -117,31 +123,41 @@ public final class AgentCommand implements Callable<Integer> {
                     new AgentSelfCheck(api, vertx, nodeAddress).run();
                     return true;
                 });
-        if (!controlNodes.isEmpty()) {
-            var options =
-                    new PullOptions(
-                            controlNodes,
-                            Files.readString(controlAuthority),
-                            URI.create(inCluster.getMasterUrl()),
-                            Files.readString(Path.of(inCluster.getCaCertFile())));
+        if (pull.isPresent()) {
             var _ =
                     loops.submit(() -> {
-                        new PullAgent(connection, options, vertx, clock).run();
+                        pull.get().run();
                         return true;
                     });
         }
         loops.take().get();
     }
 
+    private PullOptions pullOptions(Config inCluster) throws IOException {
+        return new PullOptions(
+                controlNodes,
+                Files.readString(controlAuthority),
+                URI.create(inCluster.getMasterUrl()),
+                Files.readString(Path.of(inCluster.getCaCertFile())));
+    }
+
     /** Answers even while the API server is down: that shows the peers that pods still run here. */
-    private void answerProbes(Vertx vertx) throws IOException, InterruptedException {
+    private void answerProbes(Vertx vertx, BooleanSupplier ready)
+            throws IOException, InterruptedException {
         var options =
                 new HttpServerOptions()
                         .setIdleTimeout(PROBE_IDLE_SECONDS)
                         .setHttp2ClearTextEnabled(false);
         Futures.await(
                 vertx.createHttpServer(options)
-                        .requestHandler(request -> request.response().end("ok"))
+                        .requestHandler(request ->
+                                request.response()
+                                        .setStatusCode(
+                                                request.uri().equals("/readyz")
+                                                                && !ready.getAsBoolean()
+                                                        ? 503
+                                                        : 200)
+                                        .end())
                         .listen(probePort),
                 Duration.ofMinutes(1));
     }

@@ -8,7 +8,6 @@ import dev.portolan.daemon.join.ClusterClient;
 import dev.portolan.daemon.join.MemberRegistry;
 import dev.portolan.daemon.join.Unjoin;
 import dev.portolan.model.cluster.ClusterName;
-import dev.portolan.model.cluster.MemberCluster;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,16 +59,15 @@ public final class UnjoinCommand implements Callable<Integer> {
                             new MemberRegistry(control),
                             Optional.ofNullable(admin),
                             orphan,
+                            force,
                             spec.commandLine().getOut()::println)
-                    .run(member -> evacuate(member, control));
+                    .run(() -> evacuate(control));
         }
         return 0;
     }
 
-    private void evacuate(MemberCluster member, ControlClient control) throws InterruptedException {
-        if (orphan || force || !member.isReady()) {
-            return;
-        }
+    private void evacuate(ControlClient control) throws InterruptedException {
+
         try (var placing = new PlacementClient(server.kubeconfig(), server.port())) {
             var _ = placing.drain(DrainRequest.newBuilder().setCluster(name.value()).build());
             if (!new DrainWait(name.value(), timeoutSeconds)

@@ -34,7 +34,10 @@ final class AgentRollout {
                         pods.stream().flatMap(AgentRollout::problems))
                 .map(problem -> "the agent cannot start: " + problem)
                 .findFirst()
-                .or(() -> Optional.of("the agent's pod is starting"));
+                .or(() ->
+                        Optional.of(
+                                "the agent is not ready yet (its log: kubectl -n portolan-system"
+                                    + " logs -l app.kubernetes.io/name=portolan-agent)"));
     }
 
     private static boolean isComplete(Document deployment) {

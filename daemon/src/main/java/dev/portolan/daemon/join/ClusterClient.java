@@ -35,7 +35,7 @@ import java.util.function.Function;
  * {@link MemberException} with the cluster's own words if it refuses or does not answer.
  */
 public final class ClusterClient implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String FIELD_MANAGER = "?fieldManager=portolan-join";
 
     private final MemberClients clients = new MemberClients(TIMEOUT);

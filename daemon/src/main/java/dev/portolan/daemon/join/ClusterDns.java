@@ -2,6 +2,7 @@ package dev.portolan.daemon.join;
 
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
@@ -9,6 +10,7 @@ import dev.portolan.model.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -33,7 +35,10 @@ final class ClusterDns {
     static String instructions(List<String> resolvers) {
         return "Add this server block to the Corefile of the cluster DNS (usually `kubectl -n"
                 + " kube-system edit configmap coredns`):\n"
-                + CorefileEdit.block("", resolvers).stripTrailing();
+                + CorefileEdit.block("", resolvers)
+                + "For kube-dns, add this to stubDomains in the ConfigMap kube-system/kube-dns"
+                + " instead: "
+                + Json.tree(Map.of("clusterset.local", resolvers));
     }
 
     /** Makes the change. Returns the reason if a person has to make it instead. */

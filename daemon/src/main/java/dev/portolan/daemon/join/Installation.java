@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * @param federation the UID of the federation
  * @param controlNodes the API URLs of the control nodes, as the member reaches them
  * @param controlAuthority the control cluster's certificate authority, PEM
- * @param resolvers {@code IP:PORT} of the DNS servers for {@code clusterset.local}
+ * @param chosenResolvers empty if the control nodes answer DNS
+ * @param skipDns true if the user configures the cluster DNS
  */
 record Installation(
         ClusterName member,
@@ -30,13 +31,24 @@ record Installation(
         String image,
         List<URI> controlNodes,
         String controlAuthority,
-        List<String> resolvers) {
+        List<String> chosenResolvers,
+        boolean skipDns) {
     static final ResourceKey KEY =
             new ResourceKey(ResourceType.CONFIG_MAPS, Namespace.SYSTEM, "portolan-member");
 
     Installation {
         controlNodes = List.copyOf(controlNodes);
-        resolvers = List.copyOf(resolvers);
+        chosenResolvers = List.copyOf(chosenResolvers);
+    }
+
+    /** Returns {@code IP:PORT} of the DNS servers for {@code clusterset.local}. */
+    List<String> resolvers() {
+        return chosenResolvers.isEmpty()
+                ? controlNodes.stream()
+                        .map(node -> JoinAddresses.resolver(node.getHost()))
+                        .distinct()
+                        .toList()
+                : chosenResolvers;
     }
 
     /** Returns empty if no join has begun in the cluster. */
@@ -59,7 +71,8 @@ record Installation(
                         .map(URI::create)
                         .toList(),
                 configMap.text("data", "control-ca.crt"),
-                List.of(configMap.text("data", "resolvers").split(" ")));
+                configMap.text("data", "resolvers").lines().toList(),
+                Boolean.parseBoolean(configMap.text("data", "skip-dns")));
     }
 
     Document toConfigMap() {
@@ -76,6 +89,7 @@ record Installation(
                                                 .map(URI::toString)
                                                 .collect(Collectors.joining(" ")))
                                 .put("control-ca.crt", controlAuthority)
-                                .put("resolvers", String.join(" ", resolvers)));
+                                .put("resolvers", String.join("\n", chosenResolvers))
+                                .put("skip-dns", Boolean.toString(skipDns)));
     }
 }

@@ -11,6 +11,7 @@ import dev.portolan.members.observe.ClusterIdentities;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.cluster.ConnectionMode;
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
@@ -33,7 +34,7 @@ public final class Join {
 
     private final MemberRegistry registry;
     private final ClusterClient cluster;
-    private final JoinOptions options;
+
     private final JoinPlanner planner;
     private final Installation installation;
     private final Document member;
@@ -50,7 +51,7 @@ public final class Join {
             JoinOptions options) {
         this.registry = registry;
         this.cluster = cluster;
-        this.options = options;
+
         String id =
                 ClusterIdentities.read(cluster.connection())
                         .orElseThrow(() ->
@@ -114,11 +115,15 @@ public final class Join {
                                         .orElse("unknown (set it with --region)"),
                                 listed("zones"),
                                 listed("networks")));
+        if (planner.revokesEarlierTokens()) {
+            cluster.delete(
+                    new ResourceKey(ResourceType.SERVICE_ACCOUNTS, Namespace.SYSTEM, "portolan"));
+        }
         memberObjects().forEach(cluster::apply);
         progress.accept("installed the ServiceAccounts, their RBAC rules, the CRDs and the agent");
 
         Optional<String> manualDns =
-                options.skipDns
+                installation.skipDns()
                         ? Optional.of("--skip-dns is set")
                         : new ClusterDns(cluster).forwardTo(installation.resolvers());
         progress.accept(

@@ -54,8 +54,10 @@ public final class JoinOptions {
 
     @Option(
             names = "--skip-dns",
-            description = "Prints the change to CoreDNS instead of making it.")
-    boolean skipDns;
+            description =
+                    "Prints the change to CoreDNS instead of making it; --skip-dns=false undoes"
+                        + " that.")
+    Optional<Boolean> skipDns = Optional.empty();
 
     @Option(
             names = "--provider",

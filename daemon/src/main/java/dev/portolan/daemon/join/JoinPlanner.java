@@ -89,6 +89,13 @@ final class JoinPlanner {
                         .isPresent();
     }
 
+    /** Returns true if tokens that the ServiceAccount issued so far must stop working. */
+    boolean revokesEarlierTokens() {
+        return facts.installed().isPresent()
+                && (previous().isEmpty()
+                        || (mode() == ConnectionMode.Pull && !wasInstalledInPullMode()));
+    }
+
     boolean wasInstalledInPullMode() {
         return facts.installed()
                 .filter(earlier -> earlier.mode() == ConnectionMode.Pull)
@@ -104,10 +111,8 @@ final class JoinPlanner {
                         .orElseGet(() -> controlNodes(control.server()));
         List<String> resolvers =
                 options.resolvers.isEmpty()
-                        ? addresses
-                                .map(Installation::resolvers)
-                                .orElseGet(() -> nodes.stream().map(URI::getHost).toList())
-                        : options.resolvers;
+                        ? previous().map(Installation::chosenResolvers).orElse(List.of())
+                        : options.resolvers.stream().map(JoinAddresses::resolver).toList();
         String image =
                 options.image
                         .or(() -> facts.installed().map(Installation::image))
@@ -119,7 +124,10 @@ final class JoinPlanner {
                 image,
                 nodes,
                 control.caPem(),
-                resolvers.stream().map(JoinAddresses::resolver).distinct().toList());
+                resolvers,
+                options.skipDns
+                        .or(() -> facts.installed().map(Installation::skipDns))
+                        .orElse(false));
     }
 
     /** Returns the MemberCluster as a merge patch: fields that it omits stay as they are. */

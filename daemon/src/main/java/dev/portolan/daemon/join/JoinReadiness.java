@@ -47,6 +47,10 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
                             .map(Condition::message)
                             .orElse("the control cluster is connecting"));
         }
+        if (!member.status().endpoint().equals(member.spec().endpoint())) {
+            return Optional.of(
+                    "the control cluster has not reached " + member.spec().endpoint() + " yet");
+        }
         return member.isAgentReady() && !member.status().kubernetesVersion().isEmpty()
                 ? Optional.empty()
                 : Optional.of("the first heartbeat and inventory are on their way");

@@ -7,6 +7,7 @@ import dev.portolan.members.Marks;
 import dev.portolan.members.agent.AgentObjects;
 import dev.portolan.members.apply.TemplateTypes;
 import dev.portolan.members.connect.ApiCatalog;
+import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.pull.JoinToken;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -25,11 +26,19 @@ import java.util.stream.Stream;
 record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> progress) {
     /** Deleting these would destroy data, or objects of others. */
     private static final Set<ResourceType> NEVER_DELETED =
-            Set.of(
-                    ResourceType.NAMESPACES,
+            Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES, TemplateTypes.DEFINITIONS);
+
+    /**
+     * An object of these types in {@code portolan-system} is the user's, and keeps the namespace.
+     */
+    private static final List<ResourceType> USER_TYPES =
+            List.of(
+                    ResourceType.DEPLOYMENTS,
+                    ResourceType.STATEFUL_SETS,
+                    ResourceType.DAEMON_SETS,
+                    ResourceType.CRON_JOBS,
                     ResourceType.VOLUME_CLAIMS,
-                    ResourceType.VOLUMES,
-                    TemplateTypes.DEFINITIONS);
+                    ResourceType.SECRETS);
 
     private static final Duration DELETION_TIMEOUT = Duration.ofMinutes(2);
 
@@ -55,10 +64,12 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
             for (Document object : propagated(resource)) {
                 var key = new ResourceKey(resource.type(), object.namespace(), object.name());
                 if (NEVER_DELETED.contains(key.type())
+                        || Marks.isShared(key)
                         || (orphan && !object.labels().containsKey(Marks.DERIVED))) {
                     cluster.patch(key, MemberCleanup::removeMarks);
                     kept++;
                 } else {
+                    retainClaims(key, object);
                     cluster.delete(key);
                     deleted++;
                 }
@@ -99,18 +110,41 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
             throw new ClientException(
                     remaining.get() + "; look at its finalizers and conditions in the member");
         }
-        progress.accept(
-                "restored CoreDNS, and removed the namespace and the unused CRDs that the join had"
-                        + " created");
+        progress.accept("restored CoreDNS, and removed " + unused);
+    }
+
+    /** A StatefulSet may own its claims, which the garbage collector would then delete with it. */
+    private void retainClaims(ResourceKey key, Document object) {
+        if (!key.type().equals(ResourceType.STATEFUL_SETS)) {
+            return;
+        }
+        cluster.patch(
+                key,
+                patch ->
+                        patch.withObject("/spec/persistentVolumeClaimRetentionPolicy")
+                                .put("whenDeleted", "Retain"));
+        for (Document claim :
+                cluster.connection().list(ResourceType.VOLUME_CLAIMS, key.namespace(), Map.of())) {
+            if (claim.items("metadata", "ownerReferences").stream()
+                    .anyMatch(owner -> owner.path("uid").asText().equals(object.uid()))) {
+                cluster.patch(
+                        ClusterClient.keyOf(claim),
+                        patch -> patch.withObject("/metadata").putNull("ownerReferences"));
+            }
+        }
     }
 
     private boolean isUnused(Document shared) {
-        return shared.kind().equals("Namespace")
-                || cluster.list(
-                                new ResourceType(
-                                        shared.text("spec", "group"),
-                                        shared.text("spec", "names", "plural")))
-                        .isEmpty();
+        if (shared.kind().equals("Namespace")) {
+            return USER_TYPES.stream()
+                    .allMatch(type ->
+                            cluster.connection().list(type, Namespace.SYSTEM, Map.of()).isEmpty());
+        }
+        return cluster.list(
+                        new ResourceType(
+                                shared.text("spec", "group"),
+                                shared.text("spec", "names", "plural")))
+                .isEmpty();
     }
 
     /**
@@ -118,9 +152,14 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
      * owner.
      */
     private List<Document> propagated(ApiCatalog.Resource resource) {
-        int status = cluster.connection().api().get(resource.path("", "") + "?limit=1").code();
-        if (status == 403 || status == 404 || status == 405) {
-            return List.of(); // not listable, or beyond the credentials' reach
+        MemberApi.Answer trial = cluster.connection().api().get(resource.path("", "") + "?limit=1");
+        if (!trial.isSuccess()) {
+            if (!Set.of(403, 404, 405)
+                    .contains(trial.code())) { // those: not listable, or out of reach
+                progress.accept(
+                        "warning: " + resource.type() + " were not cleaned up: " + trial.message());
+            }
+            return List.of();
         }
         return cluster
                 .connection()

@@ -17,17 +17,19 @@ import java.util.function.Consumer;
  * @param admin the cluster with the user's credentials; without them, the agent and its RBAC rules
  *     stay
  * @param orphan true to keep the propagated objects running
+ * @param force true to delete them without waiting for replacements
  */
 public record Unjoin(
         ClusterName name,
         MemberRegistry registry,
         Optional<ClusterClient> admin,
         boolean orphan,
+        boolean force,
         Consumer<String> progress) {
     /** Moves a member's workloads elsewhere, or throws {@link ClientException}. */
     @FunctionalInterface
     public interface Evacuation {
-        void run(MemberCluster member) throws InterruptedException;
+        void run() throws InterruptedException;
     }
 
     /**
@@ -47,14 +49,27 @@ public record Unjoin(
         try {
             Optional<ClusterClient> cluster =
                     admin.or(() -> stored).filter(client -> verify(client, member));
-            boolean down = cluster.isEmpty() && admin.isPresent();
-            if (member.isPresent() && !down) {
-                evacuation.run(member.get());
+            if (member.isPresent() && !orphan && !force) {
+                evacuate(member.get(), cluster.isPresent(), evacuation);
             }
             unregister();
             cleanUp(cluster);
         } finally {
             stored.ifPresent(ClusterClient::close);
+        }
+    }
+
+    /** Skips the drain only if neither the control cluster nor this machine reaches the member. */
+    private void evacuate(MemberCluster member, boolean answersHere, Evacuation evacuation)
+            throws InterruptedException {
+        if (member.isReady()) {
+            evacuation.run();
+        } else if (answersHere && member.wasEverReady()) {
+            throw new ClientException(
+                    name
+                            + " is running but not Ready, so it cannot be drained. Repair it with"
+                            + " `portolan join`, keep its workloads with --orphan, or delete them"
+                            + " with --force");
         }
     }
 

@@ -1,4 +1,10 @@
 # The agent. MemberManifests adds the image and the arguments that differ between members.
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: {name: portolan-agent}
+value: 1000000000
+description: Keeps Portolan's agent running in a full cluster.
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: portolan-agent, namespace: portolan-system}
@@ -23,6 +29,7 @@ kind: Service
 metadata: {name: portolan-agent, namespace: portolan-system}
 spec:
   type: NodePort
+  publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: portolan-agent}
   ports: [{name: probe, port: 8080}]
 ---
@@ -36,7 +43,7 @@ spec:
     metadata: {labels: {app.kubernetes.io/name: portolan-agent}}
     spec:
       serviceAccountName: portolan-agent
-      priorityClassName: system-cluster-critical
+      priorityClassName: portolan-agent
       enableServiceLinks: false
       terminationGracePeriodSeconds: 5
       nodeSelector: {kubernetes.io/os: linux}
@@ -56,6 +63,8 @@ spec:
                 -XX:+UseCompactObjectHeaders -XX:TrimNativeHeapInterval=20000
           ports: [{name: probe, containerPort: 8080}]
           startupProbe: {httpGet: {port: probe, path: /healthz}, periodSeconds: 1, failureThreshold: 300}
+          # In pull mode, a new agent replaces the old one only after it has reached the control cluster.
+          readinessProbe: {httpGet: {port: probe, path: /readyz}, periodSeconds: 3, timeoutSeconds: 10}
           livenessProbe: {httpGet: {port: probe, path: /healthz}, periodSeconds: 20, timeoutSeconds: 10}
           resources: {requests: {cpu: 50m, memory: 150Mi}, limits: {memory: 300Mi}}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}

@@ -58,12 +58,20 @@ class JoinPlannerTest {
     @Test
     void aSecondJoinKeepsTheSettingsOfTheFirst() {
         Installation first =
-                plan("--mode=Pull", "--image=mine:1", "--control-address=[fd00::1]:9443")
+                plan(
+                                "--mode=Pull",
+                                "--image=mine:1",
+                                "--skip-dns",
+                                "--resolver=192.0.2.7",
+                                "--control-address=[fd00::1]:9443")
                         .installation(CONTROL);
         installed = Optional.of(Installation.read(first.toConfigMap()));
         addMember("fra", "id", "region: chosen");
 
         assertThat(plan().installation(CONTROL)).isEqualTo(first);
+        assertThat(plan("--control-address=192.0.2.2").installation(CONTROL).resolvers())
+                .containsExactly("192.0.2.7:1053");
+        assertThat(plan("--skip-dns=false").installation(CONTROL).skipDns()).isFalse();
         assertThat(spec().region()).isEqualTo("chosen");
         assertThat(spec("--region=new").region()).isEqualTo("new");
     }
@@ -87,7 +95,8 @@ class JoinPlannerTest {
                                 "mine:1",
                                 List.of(URI.create("https://192.0.2.9:8443")),
                                 "old",
-                                List.of("192.0.2.9:1053")));
+                                List.of("192.0.2.9:1053"),
+                                false));
 
         assertThatThrownBy(this::plan).hasMessageContaining("another federation");
         assertThat(Adoption.isAllowedBy(plan("--adopt").memberCluster())).isTrue();

@@ -4,8 +4,6 @@ import dev.portolan.members.Marks;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.Adoption;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.ResourceKey;
-import dev.portolan.model.resource.ResourceType;
 
 import java.util.Optional;
 import java.util.Set;
@@ -17,13 +15,6 @@ import java.util.Set;
  */
 record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConnection.Guard {
     private static final String TAKE_OVER = Adoption.ANNOTATION + "=true to take it over";
-
-    /** Returns true for objects that a member has anyway. They are added to, and never deleted. */
-    static boolean isShared(ResourceKey key) {
-        return key.type().equals(ResourceType.NAMESPACES)
-                || (key.type().equals(ResourceType.SERVICE_ACCOUNTS)
-                        && key.name().equals("default"));
-    }
 
     @Override
     public Optional<String> refusal(Document existing) {
@@ -41,7 +32,7 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConn
                             + "; annotate the MemberCluster with "
                             + TAKE_OVER);
         }
-        if (!isShared(apply.key())) {
+        if (!Marks.isShared(apply.key())) {
             return Optional.of(
                     "exists and is not managed by this federation; annotate " + TAKE_OVER);
         }

@@ -216,7 +216,7 @@ final class ApplyPlanner {
 
     /** Returns the reason to keep an object that no placement asks for, or empty to delete it. */
     private static Optional<String> orphan(Input input, ResourceKey key, Set<Namespace> leaving) {
-        if (ApplyGuard.isShared(key)) {
+        if (Marks.isShared(key)) {
             return Optional.of("is left to the member: others may use it");
         }
         Document present = input.world().present().get(key);

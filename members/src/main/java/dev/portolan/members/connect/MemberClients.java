@@ -57,6 +57,9 @@ public final class MemberClients implements AutoCloseable {
                         new VertxOptions()
                                 .setEventLoopPoolSize(EVENT_LOOPS)
                                 .setUseDaemonThread(true));
+        // Vert.x fails a request twice if it times out while its body is being sent.
+        vertx.exceptionHandler(failure ->
+                LOG.warn("event=member-client-failed reason=\"{}\"", failure.toString()));
         tasks =
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("member-client-", 0).factory());

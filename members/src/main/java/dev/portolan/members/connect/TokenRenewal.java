@@ -79,7 +79,7 @@ public final class TokenRenewal {
             member.spec()
                     .credentialsRef()
                     .flatMap(reference -> store.get(reference.key(), ReadLevel.LOCAL))
-                    .filter(secret -> member.isReady() && isDue(secret))
+                    .filter(this::isDue)
                     .ifPresent(secret -> renew(secret, connection));
         } catch (
                 RuntimeException e) { // one member's failure must not end the renewal of the others

@@ -61,11 +61,17 @@ public final class ClusterIdentities implements IdentityClaims {
         Optional<StoredObject> own = store.get(MemberCluster.key(member), ReadLevel.LOCAL);
         Optional<StoredObject> holder =
                 own.filter(object -> holds(object, id)).or(() -> holder(id));
-        if (holder.isPresent() || own.isEmpty()) {
+        if (own.isEmpty() || (holder.isPresent() && !holder.equals(own))) {
             return holder.map(object -> new ClusterName(object.key().name()));
         }
+        Document stored = own.get().content();
+        String endpoint = stored.text("spec", "endpoint");
+        if (holder.isPresent() && stored.text("status", "endpoint").equals(endpoint)) {
+            return Optional.of(member);
+        }
         Document claimed =
-                own.get().content().edit(root -> root.withObject("/status").put("clusterId", id));
+                stored.edit(root ->
+                        root.withObject("/status").put("clusterId", id).put("endpoint", endpoint));
         try {
             WriteOutcome outcome =
                     store.write(Write.update(own.get().key(), claimed, own.get().revision()));

@@ -171,6 +171,14 @@ public final class MemberProber implements AutoCloseable {
     /** Runs before the watches start, so a duplicate reports no capacity and gets no writes. */
     private Optional<ProbeFailure> identify() throws InterruptedException {
         Optional<String> id = ClusterIdentities.read(connection);
+        String known = stored.get().map(member -> member.status().clusterId()).orElse("");
+        if (!known.isEmpty() && !id.equals(Optional.of(known))) {
+            return Optional.of(
+                    new ProbeFailure(
+                            ProbeFailure.Reason.WrongCluster,
+                            "the endpoint leads to another cluster than the one that joined"
+                                + " (another UID of kube-system)"));
+        }
         ClusterName holder =
                 id.isEmpty()
                         ? connection.member()

@@ -33,6 +33,9 @@ record ProbeFailure(Reason reason, String detail) {
                 "run `portolan join` again, or update the Secret in spec.credentialsRef"),
         DuplicateCluster(
                 Contact.REFUSING, "delete this MemberCluster, or point it at another cluster"),
+        WrongCluster(
+                Contact.NONE,
+                "correct the endpoint; if the cluster was rebuilt, unjoin it and join it again"),
         Forbidden(Contact.REFUSING, "grant the missing right, or run `portolan join` again");
 
         final Contact contact;
@@ -84,6 +87,7 @@ record ProbeFailure(Reason reason, String detail) {
     boolean isAboutAccess() {
         return reason == Reason.CredentialsInvalid
                 || reason == Reason.Forbidden
+                || reason == Reason.WrongCluster
                 || reason == Reason.DuplicateCluster;
     }
 

@@ -36,7 +36,10 @@ public final class AgentEndpoint {
 
     private final AgentRegistry registry;
     private final Supplier<Optional<AgentTunnels>> tunnels;
-    private final Semaphore registrations = new Semaphore(MAX_REGISTRATIONS);
+    private final Semaphore strangers = new Semaphore(MAX_REGISTRATIONS);
+
+    /** Separate, so that strangers cannot keep registered agents from renewing. */
+    private final Semaphore agents = new Semaphore(MAX_REGISTRATIONS);
 
     /**
      * @param tunnels this node's tunnels; empty while it does not lead
@@ -89,6 +92,7 @@ public final class AgentEndpoint {
 
     private void register(
             HttpServerRequest request, ClusterName member, Optional<String> clientKey) {
+        Semaphore registrations = registry.isAgent(member, clientKey) ? agents : strangers;
         String length = String.valueOf(request.getHeader("Content-Length"));
         if (!length.matches("\\d{1,9}")
                 || Integer.parseInt(length) > MAX_BODY_BYTES

@@ -28,7 +28,7 @@ record AgentIdentity(String publicKey, String privateKey, String certificate, St
     static final ResourceKey SECRET =
             new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "portolan-agent");
 
-    static AgentIdentity generate() {
+    static AgentIdentity generate(JoinToken token) {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(256);
@@ -38,7 +38,7 @@ record AgentIdentity(String publicKey, String privateKey, String certificate, St
                     base64.encodeToString(keys.getPublic().getEncoded()),
                     base64.encodeToString(keys.getPrivate().getEncoded()),
                     "",
-                    "");
+                    token.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this JDK has no elliptic curves", e);
         }
@@ -53,6 +53,10 @@ record AgentIdentity(String publicKey, String privateKey, String certificate, St
                                 key,
                                 secret.value("certificate").orElse(""),
                                 secret.value("used-token").orElse("")));
+    }
+
+    AgentIdentity withCertificate(String pem) {
+        return new AgentIdentity(publicKey, privateKey, pem, usedToken);
     }
 
     Map<String, String> secretValues() {

@@ -16,6 +16,8 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.ClientSSLOptions;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -35,6 +37,7 @@ final class AgentRegistration {
     private final MemberConnection member;
     private final PullOptions options;
     private final Vertx vertx;
+    private @Nullable AgentIdentity candidate;
 
     AgentRegistration(MemberConnection member, PullOptions options, Vertx vertx) {
         this.member = member;
@@ -49,38 +52,43 @@ final class AgentRegistration {
      * @throws MemberException if the member's own API server does
      */
     Registered register(URI node, Instant now) throws IOException, InterruptedException {
-        AgentIdentity identity =
-                readSecret(AgentIdentity.SECRET)
-                        .flatMap(AgentIdentity::read)
-                        .orElseGet(() -> save(AgentIdentity.generate()));
+        Optional<AgentIdentity> saved =
+                readSecret(AgentIdentity.SECRET).flatMap(AgentIdentity::read);
         Optional<JoinToken> unused =
                 readSecret(JoinToken.SECRET)
                         .flatMap(secret -> secret.value(JoinToken.VALUE_KEY))
                         .map(JoinToken::new)
-                        .filter(token -> !token.digest().equals(identity.usedToken()));
-        boolean certified = !identity.certificate().isEmpty();
-        if (unused.isEmpty() && !certified) {
-            throw new IOException(
-                    JoinToken.SECRET + " is missing; create it with `portolan join-token`");
-        }
+                        .filter(token ->
+                                !token.digest()
+                                        .equals(saved.map(AgentIdentity::usedToken).orElse("")));
+        AgentIdentity identity =
+                unused.map(this::identityFor)
+                        .or(() -> saved)
+                        .orElseThrow(() ->
+                                new IOException(
+                                        JoinToken.SECRET
+                                                + " is missing; create it with `portolan"
+                                                + " join-token`"));
         MemberToken token = MemberToken.request(member, TOKEN_LIFETIME, now);
         AgentRegistry.Reply reply = post(node, identity, unused, token);
-        if (reply.status() == 403 && unused.isPresent() && certified) {
-            unused = Optional.empty(); // an expired token must not block the renewal
-            reply = post(node, identity, unused, token);
+        if (reply.status() == 403 && unused.isPresent() && saved.isPresent()) {
+            identity = saved.get(); // an expired token must not block the renewal
+            reply = post(node, identity, Optional.empty(), token);
         }
         if (reply.status() != 200) {
             throw new IOException(reply.text() + " (HTTP " + reply.status() + ")");
         }
-        String usedToken = unused.map(JoinToken::digest).orElse(identity.usedToken());
-        return new Registered(
-                save(
-                        new AgentIdentity(
-                                identity.publicKey(),
-                                identity.privateKey(),
-                                reply.text(),
-                                usedToken)),
-                token.renewAfter());
+        return new Registered(save(identity.withCertificate(reply.text())), token.renewAfter());
+    }
+
+    /**
+     * Each token gets a new key, which revokes the old one. Retries of one token share their key.
+     */
+    private AgentIdentity identityFor(JoinToken token) {
+        if (candidate == null || !candidate.usedToken().equals(token.digest())) {
+            candidate = AgentIdentity.generate(token);
+        }
+        return candidate;
     }
 
     private AgentRegistry.Reply post(

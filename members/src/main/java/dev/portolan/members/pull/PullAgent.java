@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
@@ -32,12 +33,18 @@ public final class PullAgent {
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
     private static final Duration RENEWAL_RETRY_DELAY = Duration.ofMinutes(1);
 
+    /**
+     * After an outage, the control cluster may have been restored with a token that has expired.
+     */
+    private static final Duration RENEWAL_AFTER_OUTAGE = Duration.ofMinutes(1);
+
     private final List<URI> nodes;
     private final AgentRegistration registration;
     private final TunnelDialer dialer;
     private final InstantSource clock;
     private final FailureLog failures = new FailureLog(LOG, "control-connection");
     private AgentRegistration.@Nullable Registered registered;
+    private volatile boolean connected;
 
     /**
      * @param member the connection to the agent's own cluster
@@ -49,6 +56,11 @@ public final class PullAgent {
         this.registration = new AgentRegistration(member, options, vertx);
         this.dialer = new TunnelDialer(vertx, member.member(), options);
         this.clock = clock;
+    }
+
+    /** Returns true once the leader has accepted a tunnel. Any thread may call it. */
+    public boolean hasConnected() {
+        return connected;
     }
 
     /** Runs until the thread is interrupted. */
@@ -73,6 +85,7 @@ public final class PullAgent {
         try {
             CountDownLatch spent = dialer.open(node, identity(node));
             failures.succeeded();
+            connected = true;
             while (!spent.await(1, TimeUnit.SECONDS)) {
                 identity(node);
             }
@@ -86,9 +99,16 @@ public final class PullAgent {
                 registered = null; // revoked or expired: look for a new join token
             }
             if (status != 503) { // a follower's normal answer
+                renewBy(clock.instant().plus(RENEWAL_AFTER_OUTAGE));
                 failures.failed(new IOException(node + ": " + e.getMessage(), e));
             }
             return false;
+        }
+    }
+
+    private void renewBy(Instant latest) {
+        if (connected && registered != null && registered.renewAfter().isAfter(latest)) {
+            registered = new AgentRegistration.Registered(registered.identity(), latest);
         }
     }
 

@@ -73,6 +73,7 @@ final class ClusterStatus {
                         : view.health().agent().heartbeat().or(before::heartbeat),
                 unreachable(before, view),
                 before.clusterId(),
+                before.endpoint(),
                 view.health().agent().reason() == AgentHealth.Reason.NoAgent
                         ? Optional.empty()
                         : view.report().agent().or(before::agent),

@@ -147,6 +147,7 @@ public record MemberCluster(
      * @param unreachable members whose gateways do not answer this one's probes
      * @param clusterId the UID of the member's namespace {@code kube-system}; empty until it is
      *     read
+     * @param endpoint the value of {@code spec.endpoint} at which the identity was last confirmed
      * @param agent empty without an agent
      * @param nodePools the labels and taints of its nodes, ready or not
      */
@@ -162,6 +163,7 @@ public record MemberCluster(
             Optional<Instant> heartbeat,
             List<ClusterName> unreachable,
             String clusterId,
+            String endpoint,
             Optional<AgentStatus> agent,
             List<NodePool> nodePools) {
         public static final Status UNKNOWN =
@@ -188,6 +190,7 @@ public record MemberCluster(
             heartbeat = heartbeat == null ? Optional.empty() : heartbeat;
             unreachable = Json.listOrEmpty(unreachable);
             clusterId = clusterId == null ? "" : clusterId;
+            endpoint = endpoint == null ? "" : endpoint;
             agent = agent == null ? Optional.empty() : agent;
             nodePools = Json.listOrEmpty(nodePools);
         }
@@ -214,6 +217,7 @@ public record MemberCluster(
                     latency,
                     heartbeat,
                     List.of(),
+                    "",
                     "",
                     Optional.empty(),
                     List.of());

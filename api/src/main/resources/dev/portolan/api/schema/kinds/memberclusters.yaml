@@ -102,6 +102,7 @@ spec:
                   description: Replicas of workloads that another federation left in the cluster, by NAMESPACE/NAME-KIND. The annotation portolan.dev/adopt lets this federation take them over.
                   additionalProperties: {type: integer}
                 clusterId: {type: string, description: The UID of the cluster's namespace kube-system. A cluster can be a member only once.}
+                endpoint: {type: string, description: The value of spec.endpoint at which the control cluster last confirmed the clusterId.}
                 agent:
                   type: object
                   description: The agent's report on itself.
