@@ -1,9 +1,11 @@
 package dev.portolan.members.connect;
 
+import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClientFactory;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -14,6 +16,8 @@ import io.vertx.ext.web.client.WebClientOptions;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import tools.jackson.databind.json.JsonMapper;
 
 import java.net.InetAddress;
 import java.time.Duration;
@@ -37,6 +41,7 @@ public final class MemberClients implements AutoCloseable {
 
     private static final int EVENT_LOOPS = 2;
 
+    private final KubernetesSerialization serialization = untypedSerialization();
     private final Vertx vertx;
     private final ExecutorService tasks;
     private final Vertx5HttpClientFactory factory;
@@ -102,6 +107,7 @@ public final class MemberClients implements AutoCloseable {
                         .build();
         return new KubernetesClientBuilder()
                 .withConfig(config)
+                .withKubernetesSerialization(serialization)
                 .withHttpClientFactory(factory)
                 .withTaskExecutor(tasks)
                 .build();
@@ -122,6 +128,18 @@ public final class MemberClients implements AutoCloseable {
                                 .withClientKeyData(Base64Text.encode(client.key()))
                                 .withClientKeyAlgo(client.keyAlgorithm()));
         return config;
+    }
+
+    /**
+     * Creates the JSON codec that all clients share. By default each client builds Jackson's
+     * deserializers for the whole typed model, and converts every watch event through them. Only
+     * Status needs its type, for the error that ends a watch.
+     */
+    private static KubernetesSerialization untypedSerialization() {
+        var serialization =
+                new KubernetesSerialization(new JsonMapper(), /* searchClassloaders= */ false);
+        serialization.registerKubernetesResource(Status.class);
+        return serialization;
     }
 
     @Override

@@ -6,6 +6,10 @@ import com.sun.net.httpserver.HttpServer;
 
 import dev.portolan.model.cluster.ClusterName;
 
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.api.model.WatchEvent;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -45,6 +49,23 @@ class MemberClientsIT {
                                         Optional.of("the-token"),
                                         Optional.empty())))
                 .isEqualTo("Bearer the-token");
+    }
+
+    @Test
+    void watchEventsStayUntypedExceptForErrors() {
+        var anonymous =
+                new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
+        try (var clients = new MemberClients(TIMEOUT);
+                var client = clients.open("http://127.0.0.1:1", anonymous)) {
+            assertThat(List.of("Pod", "Status"))
+                    .map(kind ->
+                            "{\"object\": {\"apiVersion\": \"v1\", \"kind\": \"" + kind + "\"}}")
+                    .map(json ->
+                            client.getKubernetesSerialization()
+                                    .unmarshal(json, WatchEvent.class)
+                                    .getObject())
+                    .hasExactlyElementsOfTypes(GenericKubernetesResource.class, Status.class);
+        }
     }
 
     /** The header {@code Authorization} as a server gets it. */
