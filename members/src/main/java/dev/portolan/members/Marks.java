@@ -26,6 +26,9 @@ public final class Marks {
     /** Annotation: the revision of the template that was applied. */
     public static final String REVISION = "portolan.dev/revision";
 
+    /** Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. */
+    public static final String SHARE = "portolan.dev/share";
+
     /** Annotation: the term of the leader that applied it. */
     public static final String TERM = "portolan.dev/term";
 
@@ -81,6 +84,11 @@ public final class Marks {
     /** The revision that was applied; empty where there is none or it is not a number. */
     public static Optional<Revision> revision(Document object) {
         return number(object, REVISION).map(Revision::new);
+    }
+
+    /** Returns the value of {@link #SHARE}; empty if it is missing or not a number. */
+    public static Optional<Integer> share(Document object) {
+        return number(object, SHARE).map(share -> Math.clamp(share, 0, Integer.MAX_VALUE));
     }
 
     /** The term in which it was written; empty where there is none or it is not a number. */

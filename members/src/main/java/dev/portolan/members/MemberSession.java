@@ -16,6 +16,7 @@ import dev.portolan.members.observe.MemberObserver;
 import dev.portolan.members.observe.MemberProber;
 import dev.portolan.members.observe.MemberView;
 import dev.portolan.members.observe.RefusalEvents;
+import dev.portolan.members.report.AppliedTypes;
 import dev.portolan.members.report.FederationPicture;
 import dev.portolan.members.report.PictureSource;
 import dev.portolan.model.cluster.Adoption;
@@ -37,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The leader's three loops for one member: its heartbeat, its objects, what is applied to it. */
 final class MemberSession implements AutoCloseable {
@@ -165,13 +167,15 @@ final class MemberSession implements AutoCloseable {
             observer.changed().await(synced ? options.resync() : UNTIL_SYNCED);
             debounce.beforePass();
             FederationPicture picture = pictures.get();
-            var gateway =
-                    Optional.ofNullable(picture.members().get(connection.member()))
-                            .flatMap(member -> member.cluster().spec().gateway());
+            var stored = Optional.ofNullable(picture.members().get(connection.member()));
+            var appliedTypes =
+                    stored.map(member -> AppliedTypes.read(member.object().content()))
+                            .orElse(Set.of());
+            var gateway = stored.flatMap(member -> member.cluster().spec().gateway());
             synced =
                     observer.observe(
                             new MemberObserver.Context(
-                                    picture.intents(), picture.exports(), gateway));
+                                    picture.intents(), picture.exports(), gateway, appliedTypes));
             debounce.afterPass();
             if (synced && leadership.leading().isPresent()) {
                 refusals.record(board.view(connection.member()), picture.intents());

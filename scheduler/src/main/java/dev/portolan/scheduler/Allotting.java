@@ -240,9 +240,10 @@ final class Allotting {
         int total = 0;
         for (int c : scene.stuck()) {
             boolean replaced =
-                    !divided
-                            && !allotment.isChosen(c)
-                            && allotment.chosen().length >= clustersBefore();
+                    !allotment.isChosen(c)
+                            && (divided
+                                    ? isIndivisible() && !allotment.isNowhere()
+                                    : allotment.chosen().length >= clustersBefore());
             int missing =
                     divided
                             ? admitted() - allotment.placed()

@@ -22,6 +22,37 @@ class JobPlacementTest {
             aPolicy("all").dividing(ReplicaRule.Division.Even).atMost(1);
 
     @Test
+    void aPendingJobMovesOnlyIfNoPodRuns() {
+        assertThat(
+                        shares(
+                                aCluster("fra"),
+                                aJob("sum")
+                                        .withReplicas(4)
+                                        .placedOn("fra", 4)
+                                        .pending("fra", 4, ClusterFixture.SINCE)))
+                .containsOnlyKeys("lon");
+        assertThat(
+                        shares(
+                                aCluster("fra"),
+                                aJob("sum")
+                                        .withReplicas(4)
+                                        .placedOn("fra", 4)
+                                        .pending("fra", 2, ClusterFixture.SINCE, 2)))
+                .isEqualTo(Map.of("fra", 4));
+    }
+
+    @Test
+    void aRefusedJobIsNotSplitWithASmallerCluster() {
+        WorkloadFixture job =
+                aJob("sum")
+                        .withReplicas(4)
+                        .requesting("1", "1Mi")
+                        .refusedBy("lon", 0, ClusterFixture.SINCE)
+                        .placedOn("lon", 4);
+        assertThat(shares(aCluster("fra").withNodes(1, 2, 8), job)).containsOnlyKeys("fra");
+    }
+
+    @Test
     void aStartedJobFinishesOnADrainedCluster() {
         ClusterFixture drained = aCluster("fra").withTaint("drain", "", Taint.Effect.NoExecute);
         assertThat(shares(drained, aJob("sum").appliedOn("fra", 1))).containsOnlyKeys("fra");

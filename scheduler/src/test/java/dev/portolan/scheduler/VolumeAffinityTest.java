@@ -30,6 +30,15 @@ class VolumeAffinityTest {
     private final WorkloadFixture db = aStatefulSet("db").mounting("data", "fast", "1Gi");
 
     @Test
+    void aDeselectedDuplicateIsNotReplacedBesideASurvivor() {
+        assertThat(
+                        shares(
+                                db.placedOn("ams", 1).placedOn("fra", 1),
+                                aPolicy("all").onClusters("fra", "lon")))
+                .containsOnlyKeys("fra");
+    }
+
+    @Test
     void staysOnALostClusterAndSaysWhy() {
         fleet.cluster("fra").notReadySince(ClusterFixture.SINCE);
         Plan plan = Decisions.decide(fleet, db.placedOn("fra", 1).under(even));

@@ -117,7 +117,7 @@ final class Preemption {
         return then.unplaced() <= plan.unplaced() - nominated;
     }
 
-    /** Replica by replica: first of what matters least, then the largest. */
+    /** Returns the preemptible units: lowest priority first, then the largest pods. */
     private List<Leave> candidates(int below) {
         Budgets budgets = new Budgets(mirror, workloads);
         VolumePlaces volumes = mirror.volumes();
@@ -134,14 +134,11 @@ final class Preemption {
                             && placement.spec().request().pods() > 0
                             && !underWay.contains(key)
                             && volumes.protecting(placement.workload()).isEmpty()) {
-                        int budget = budgets.of(placement);
-                        for (ClusterReplicas share : placement.spec().clusters()) {
-                            for (int i = 0; i < share.replicas() && budget > 0; i++, budget--) {
-                                candidates.add(
-                                        new Candidate(
-                                                priority,
-                                                new Leave(placement, share.cluster(), 1)));
-                            }
+                        for (ClusterReplicas unit : units(placement, budgets.of(placement))) {
+                            candidates.add(
+                                    new Candidate(
+                                            priority,
+                                            new Leave(placement, unit.cluster(), unit.replicas())));
                         }
                     }
                 });
@@ -159,6 +156,14 @@ final class Preemption {
                 .limit(MOST_REPLICAS)
                 .map(Candidate::leave)
                 .toList();
+    }
+
+    private List<ClusterReplicas> units(Placement placement, int budget) {
+        return workloads
+                .template(placement.key())
+                .map(template ->
+                        PreemptionUnits.of(template.content(), placement.spec().clusters(), budget))
+                .orElse(List.of());
     }
 
     /** The shortest beginning of the candidates that does as well as all of them. */

@@ -174,7 +174,7 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
 
     private static void removeMarks(ObjectNode patch) {
         patch.withObject("/metadata/labels").putNull(Marks.FEDERATION);
-        List.of(Marks.CONTENT, Marks.REVISION, Marks.TERM)
+        List.of(Marks.CONTENT, Marks.REVISION, Marks.SHARE, Marks.TERM)
                 .forEach(patch.withObject("/metadata/annotations")::putNull);
     }
 }

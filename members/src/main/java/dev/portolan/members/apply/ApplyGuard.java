@@ -46,6 +46,12 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConn
                                 + TAKE_OVER);
     }
 
+    /** A shared object stays the member's even after it has got this federation's label. */
+    @Override
+    public boolean mayForce(Document existing) {
+        return !Marks.isShared(apply.key()) || Adoption.isAllowedBy(existing);
+    }
+
     private static Optional<String> newerRevision(Document existing, Document body) {
         return Marks.revision(body)
                 .flatMap(ours ->
@@ -61,11 +67,14 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConn
     /**
      * Keeps the replica count of an autoscaler. Omitting the field would reset it to 1 while
      * Portolan is its only manager. A count of 0 is replaced, because it turns the autoscaler off.
+     * A share that grows above the count replaces it once, so that moved replicas start here.
      */
     @Override
     public Document retain(Document body, Document existing) {
         int replicas = existing.at("spec", "replicas").asInt();
-        return apply.autoscaled() && replicas > 0
+        int share = body.at("spec", "replicas").asInt();
+        boolean grows = share > replicas && share > Marks.share(existing).orElse(share);
+        return apply.autoscaled() && replicas > 0 && !grows
                 ? body.edit(root -> root.withObject("/spec").put("replicas", replicas))
                 : body;
     }

@@ -24,9 +24,11 @@ import java.util.TreeMap;
 
 /** Decides what one member is sent and what it loses. Deterministic; for one thread. */
 final class ApplyPlanner {
+    private final FederationUid federation;
     private final BodyCache bodies;
 
     ApplyPlanner(FederationUid federation) {
+        this.federation = federation;
         this.bodies = new BodyCache(federation);
     }
 
@@ -79,6 +81,12 @@ final class ApplyPlanner {
             if (wanted || waiting.containsKey(key) || input.world().derived().containsKey(key)) {
                 continue;
             }
+            Document copy = world.present().get(key);
+            if (copy != null && ClaimRetention.forbidsDelete(key, copy, world)) {
+                waiting.put(key, ClaimRetention.REASON);
+                stop(key, copy).ifPresent(applies::add);
+                continue;
+            }
             orphan(input, key, leaving)
                     .ifPresentOrElse(reason -> waiting.put(key, reason), () -> deletes.add(key));
         }
@@ -115,6 +123,15 @@ final class ApplyPlanner {
         return difference(input, new Intent(template, 0, Map.of()), 0, present);
     }
 
+    private Optional<ApplyPlan.Apply> stop(ResourceKey key, Document copy) {
+        if (ClaimRetention.isStopped(copy)) {
+            return Optional.empty();
+        }
+        Document body = ClaimRetention.stopped(copy, federation);
+        return Optional.of(
+                new ApplyPlan.Apply(key, body, ClaimRetention.REASON, Optional.of(copy), false));
+    }
+
     private void sendOrWait(
             Input input,
             Intent intent,
@@ -142,7 +159,7 @@ final class ApplyPlanner {
                         intent,
                         input.world().member(),
                         input.world().copies().getOrDefault(key, Map.of()));
-        if (before.isPresent() && present == null) {
+        if (before.isPresent() && (present == null || ClaimRetention.isStopped(present))) {
             waiting.put(
                     key,
                     "waits until the copy in "

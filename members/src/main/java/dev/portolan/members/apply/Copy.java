@@ -8,9 +8,12 @@ package dev.portolan.members.apply;
  */
 public record Copy(int replicas, int ready) {
     /**
-     * Returns the copy as an autoscaler sizes it: once all its pods are ready, it fills any share.
+     * Returns the copy as an autoscaler sizes it: once all its pods are ready, it fills the share
+     * that was last applied to it.
      */
-    public Copy autoscaled() {
-        return replicas > 0 && ready >= replicas ? new Copy(replicas, Integer.MAX_VALUE) : this;
+    public Copy autoscaled(int appliedShare) {
+        return replicas > 0 && ready >= replicas
+                ? new Copy(replicas, Math.max(ready, appliedShare))
+                : this;
     }
 }

@@ -69,7 +69,11 @@ public record Intent(StoredObject template, int asked, Map<ClusterName, Integer>
         Document content = classes.applyTo(TemplateBody.of(template.content()));
         Document scaled =
                 SCALED.contains(key().type())
-                        ? content.edit(root -> root.withObject("/spec").put("replicas", replicas))
+                        ? content.edit(root -> {
+                            root.withObject("/spec").put("replicas", replicas);
+                            root.withObject("/metadata/annotations")
+                                    .put(Marks.SHARE, Integer.toString(replicas));
+                        })
                         : content;
         return Marks.stamp(scaled, federation)
                 .edit(root ->

@@ -214,6 +214,9 @@ public final class ManifestApplier implements AutoCloseable {
         if (!Marks.isOurs(existing, federation)) {
             return Optional.of("is no longer managed by this federation");
         }
+        if (ClaimRetention.forbidsDelete(key, existing, world)) {
+            return Optional.of("owns its claims and is not deleted");
+        }
         return JobRule.isKept(key, existing, world)
                 ? Optional.of("has just finished and is not deleted")
                 : Optional.empty();

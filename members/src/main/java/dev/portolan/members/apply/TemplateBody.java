@@ -2,6 +2,7 @@ package dev.portolan.members.apply;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.portolan.model.cluster.Adoption;
 import dev.portolan.model.resource.Document;
 
 import java.nio.charset.StandardCharsets;
@@ -51,6 +52,8 @@ final class TemplateBody {
             if (root.path("metadata") instanceof ObjectNode metadata) {
                 metadata.remove(SERVER_METADATA);
                 removeAll(metadata, "annotations", SERVER_ANNOTATIONS);
+                // Only the member may consent to adoption.
+                removeAll(metadata, "annotations", Set.of(Adoption.ANNOTATION));
             }
             switch (template.kind()) {
                 case "Job" -> job(root);

@@ -155,6 +155,11 @@ public final class MemberConnection implements AutoCloseable {
         /** Returns the reason to leave the object alone, or empty if it may be written. */
         Optional<String> refusal(Document existing);
 
+        /** Returns true if an apply may replace values that other field managers have set. */
+        default boolean mayForce(Document existing) {
+            return true;
+        }
+
         /**
          * Returns the body to write over {@code existing}, with the values that the member owns.
          */
@@ -198,7 +203,8 @@ public final class MemberConnection implements AutoCloseable {
                     .ifPresent(found -> requireTerm(found, term, what));
             existing.ifPresent(found -> requireAllowed(found, guard));
             Document body = existing.map(found -> guard.retain(object, found)).orElse(object);
-            answer = ServerSideApply.send(api, path, fenced(body, existing, term));
+            boolean force = existing.map(guard::mayForce).orElse(true);
+            answer = ServerSideApply.send(api, path, fenced(body, existing, term), force);
             if (answer.isSuccess()) {
                 return object.has("status")
                         ? withStatus(path, object, answer.body(), what)
@@ -207,7 +213,7 @@ public final class MemberConnection implements AutoCloseable {
             if (answer.code() == 404 && createsNamespace) {
                 namespacesSeen.remove(object.namespace());
                 ensureNamespace(object.namespace());
-            } else if (answer.code() != 409) {
+            } else if (answer.code() != 409 || ServerSideApply.isFieldConflict(answer)) {
                 throw api.refused(what, answer);
             }
         }
@@ -256,7 +262,7 @@ public final class MemberConnection implements AutoCloseable {
                 .put("namespace", object.namespace().name())
                 .put("resourceVersion", seen.text("metadata", "resourceVersion"));
         body.set("status", object.at("status").deepCopy());
-        return ServerSideApply.send(api, path + "/status", Document.owning(body));
+        return ServerSideApply.send(api, path + "/status", Document.owning(body), true);
     }
 
     /**

@@ -38,6 +38,11 @@ public final class Remedies {
                 && (message.contains("User \"") || message.contains("RBAC permissions"))) {
             return Optional.of(GRANT_RIGHTS);
         }
+        if (httpCode == 409 && message.startsWith("Apply failed with")) {
+            return Optional.of(
+                    "remove the field from the manifest, or annotate the object in the member with"
+                        + " portolan.dev/adopt=true");
+        }
         if (httpCode == 422) {
             return Optional.of(
                     message.contains("immutable")

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Sends server-side apply requests as Portolan's field manager. */
 final class ServerSideApply {
-    private static final String QUERY = "?fieldManager=" + Marks.FIELD_MANAGER + "&force=true";
+    private static final String QUERY = "?fieldManager=" + Marks.FIELD_MANAGER + "&force=";
     private static final Pattern UNDECLARED =
             Pattern.compile("\\.(spec|status)\\.(\\w+): field not declared in schema");
 
@@ -18,9 +18,9 @@ final class ServerSideApply {
      * Returns the member's answer. The MCS API gains optional fields without a new version, so a
      * ServiceImport is sent again without those that the member's CRD lacks.
      */
-    static MemberApi.Answer send(MemberApi api, String path, Document body) {
+    static MemberApi.Answer send(MemberApi api, String path, Document body, boolean force) {
         MemberApi.Answer answer =
-                api.send("PATCH", path + QUERY, "application/apply-patch+yaml", body);
+                api.send("PATCH", path + QUERY + force, "application/apply-patch+yaml", body);
         if (answer.isSuccess() || !body.kind().equals("ServiceImport")) {
             return answer;
         }
@@ -31,6 +31,13 @@ final class ServerSideApply {
         return send(
                 api,
                 path,
-                body.edit(root -> root.withObject("/" + field.group(1)).remove(field.group(2))));
+                body.edit(root -> root.withObject("/" + field.group(1)).remove(field.group(2))),
+                force);
+    }
+
+    /** Returns true if an unforced apply would have changed a field of another manager. */
+    static boolean isFieldConflict(MemberApi.Answer answer) {
+        return answer.body().items("details", "causes").stream()
+                .anyMatch(cause -> cause.path("reason").asText().equals("FieldManagerConflict"));
     }
 }

@@ -1,12 +1,12 @@
 package dev.portolan.members.observe;
 
+import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ReadLevel;
-import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoreException;
@@ -41,8 +41,11 @@ public final class ClusterIdentities implements IdentityClaims {
      * @throws MemberException if the cluster refuses or does not answer
      */
     public static Optional<String> read(MemberConnection cluster) {
-        return cluster.get(ResourceKey.of(ResourceType.NAMESPACES, "kube-system"))
-                .map(Document::uid)
+        MemberApi.Answer answer = cluster.api().get("api/v1/namespaces/kube-system");
+        if (answer.code() == 404) {
+            return Optional.empty();
+        }
+        return Optional.of(cluster.api().require("get namespace kube-system", answer).uid())
                 .filter(uid -> !uid.isEmpty());
     }
 

@@ -1,5 +1,6 @@
 package dev.portolan.members.observe;
 
+import dev.portolan.members.Marks;
 import dev.portolan.members.apply.Copy;
 import dev.portolan.members.apply.Intent;
 import dev.portolan.members.connect.ChangedKeys;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -118,6 +120,10 @@ public final class FleetBoard {
         return changed;
     }
 
+    private static int appliedShare(MemberView view, ResourceKey key) {
+        return Optional.ofNullable(view.carried().get(key)).flatMap(Marks::share).orElse(0);
+    }
+
     private static Map<ResourceKey, Copy> copiesIn(MemberView view) {
         Map<ResourceKey, Copy> copies = new HashMap<>();
         view.workloads()
@@ -126,7 +132,7 @@ public final class FleetBoard {
                         copies.put(
                                 key,
                                 view.facts().autoscalers().containsKey(key)
-                                        ? report.copy().autoscaled()
+                                        ? report.copy().autoscaled(appliedShare(view, key))
                                         : report.copy());
                     }
                 });

@@ -8,6 +8,7 @@ import dev.portolan.members.apply.Intents;
 import dev.portolan.members.connect.ApiCatalog;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.Signal;
+import dev.portolan.members.observe.MemberWatches.Need;
 import dev.portolan.model.cluster.Gateway;
 import dev.portolan.model.cluster.MemberException;
 import dev.portolan.model.resource.Document;
@@ -106,15 +107,16 @@ public final class MemberObserver implements AutoCloseable {
 
     /** Starts the watches that are not running. */
     synchronized void connect() {
-        EVERYTHING.forEach(type -> watch(type, Map.of(), true));
-        watch(StockTaking.STORAGE_CAPACITIES, Map.of(), false);
-        watch(ResourceType.AUTOSCALERS, Map.of(), false);
-        watch(ResourceType.CRON_JOBS, Map.of(), false);
-        LABELLED.forEach(type -> watch(type, ours(), false));
+        EVERYTHING.forEach(type -> watch(type, Map.of(), Need.REQUIRED));
+        watch(StockTaking.STORAGE_CAPACITIES, Map.of(), Need.OPTIONAL);
+        // Without this list, an apply would reset the replicas of every autoscaled workload.
+        watch(ResourceType.AUTOSCALERS, Map.of(), Need.UNLESS_DENIED);
+        watch(ResourceType.CRON_JOBS, Map.of(), Need.OPTIONAL);
+        LABELLED.forEach(type -> watch(type, ours(), Need.OPTIONAL));
         watches.watch(
                 ResourceType.EVENTS,
                 ResourceWatch.Scope.withField("reason", PodRefusals.FAILED_CREATE),
-                false,
+                Need.OPTIONAL,
                 changed::raise);
         connected = true;
         if (probation.isDueToEnd(clock.instant())) {
@@ -147,17 +149,32 @@ public final class MemberObserver implements AutoCloseable {
         return watches.refusal();
     }
 
-    private void watch(ResourceType type, Map<String, String> labels, boolean required) {
-        watches.watch(type, ResourceWatch.Scope.labelled(labels), required, changed::raise);
+    private void watch(ResourceType type, Map<String, String> labels, Need need) {
+        watches.watch(type, ResourceWatch.Scope.labelled(labels), need, changed::raise);
     }
 
     private Map<String, String> ours() {
         return Map.of(Marks.FEDERATION, federation.value());
     }
 
-    /** The federation's input to an observation. */
+    /** Returns true if a type is watched even while no template has it. */
+    public static boolean alwaysWatches(ResourceType type) {
+        return EVERYTHING.contains(type)
+                || LABELLED.contains(type)
+                || type.equals(ResourceType.AUTOSCALERS)
+                || type.equals(ResourceType.CRON_JOBS);
+    }
+
+    /**
+     * The federation's input to an observation.
+     *
+     * @param appliedTypes further types of which the member may hold copies
+     */
     public record Context(
-            Intents intents, Map<ServiceRef, ExportTerms> exports, Optional<Gateway> gateway) {}
+            Intents intents,
+            Map<ServiceRef, ExportTerms> exports,
+            Optional<Gateway> gateway,
+            Set<ResourceType> appliedTypes) {}
 
     /**
      * Puts the member's objects on the board.
@@ -168,7 +185,8 @@ public final class MemberObserver implements AutoCloseable {
         if (!connected) {
             return false;
         }
-        context.intents().types().forEach(type -> watch(type, ours(), false));
+        context.appliedTypes().forEach(type -> watch(type, ours(), Need.OPTIONAL));
+        context.intents().types().forEach(type -> watch(type, ours(), Need.OPTIONAL));
         MemberSnapshot snapshot = watches.snapshot();
         if (!snapshot.synced()) {
             return false;

@@ -7,6 +7,7 @@ import dev.portolan.members.apply.TemplateTypes;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.connect.Signal;
+import dev.portolan.members.observe.MemberWatches.Need;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.cluster.MemberException;
@@ -177,7 +178,7 @@ public final class MemberProber implements AutoCloseable {
                     new ProbeFailure(
                             ProbeFailure.Reason.WrongCluster,
                             "the endpoint leads to another cluster than the one that joined"
-                                + " (another UID of kube-system)"));
+                                    + " (another UID of kube-system)"));
         }
         ClusterName holder =
                 id.isEmpty()
@@ -222,17 +223,17 @@ public final class MemberProber implements AutoCloseable {
         watches.watch(
                 ResourceType.LEASES,
                 ResourceWatch.Scope.only(AgentObjects.HEARTBEAT),
-                false,
+                Need.OPTIONAL,
                 this::leaseChanged);
         watches.watch(
                 ResourceType.CONFIG_MAPS,
                 ResourceWatch.Scope.only(AgentObjects.REPORT),
-                false,
+                Need.OPTIONAL,
                 this::reportChanged);
         watches.watch(
                 TemplateTypes.DEFINITIONS,
                 ResourceWatch.Scope.NAMES,
-                false,
+                Need.OPTIONAL,
                 () -> {
                     definitionsChanged.set(true);
                     wake.raise();

@@ -18,9 +18,23 @@ import java.util.concurrent.ConcurrentHashMap;
  * them; any thread may read.
  */
 final class MemberWatches implements AutoCloseable {
-    private record Entry(ResourceWatch watch, boolean required) {
+    /** The effect of a failed first list on snapshots. */
+    enum Need {
+        /** Snapshots wait until the list succeeds. */
+        REQUIRED,
+        /** Snapshots wait, unless the member answers 403 or 404. */
+        UNLESS_DENIED,
+        /** Snapshots go on without the type, so one broken kind does not block the member. */
+        OPTIONAL
+    }
+
+    private record Entry(ResourceWatch watch, Need need) {
+        boolean required() {
+            return need == Need.REQUIRED || (need == Need.UNLESS_DENIED && !watch.isDenied());
+        }
+
         boolean isSettled() {
-            return watch.isSynced() || (!required && watch.hasFailed());
+            return watch.isSynced() || (!required() && watch.hasFailed());
         }
     }
 
@@ -35,10 +49,9 @@ final class MemberWatches implements AutoCloseable {
     /**
      * Starts to watch a type, unless it is watched already or the member does not serve it.
      *
-     * @param required whether a snapshot waits for this type even after its list has failed
      * @param onChange called after every change; must not block
      */
-    void watch(ResourceType type, ResourceWatch.Scope scope, boolean required, Runnable onChange) {
+    void watch(ResourceType type, ResourceWatch.Scope scope, Need need, Runnable onChange) {
         requested.add(type);
         if (watches.containsKey(type)) {
             return;
@@ -48,7 +61,7 @@ final class MemberWatches implements AutoCloseable {
                 .find(type)
                 .ifPresent(resource -> {
                     var watch = new ResourceWatch(connection, resource, scope, onChange);
-                    watches.put(type, new Entry(watch, required));
+                    watches.put(type, new Entry(watch, need));
                     watch.start();
                 });
     }

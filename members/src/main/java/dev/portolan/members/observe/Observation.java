@@ -3,6 +3,7 @@ package dev.portolan.members.observe;
 import dev.portolan.members.ExportTerms;
 import dev.portolan.members.FederationUid;
 import dev.portolan.members.Marks;
+import dev.portolan.members.apply.ClaimRetention;
 import dev.portolan.members.apply.Intents;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Gateway;
@@ -123,6 +124,12 @@ final class Observation {
                                 used.getOrDefault(key, ResourceVector.ZERO),
                                 running.getOrDefault(key, 0),
                                 Optional.ofNullable(waiting.get(key)))));
+        // A stopped copy counts as deleted: only its last pods can delay a successor.
+        carried.forEach((key, live) -> {
+            if (ClaimRetention.isStopped(live)) {
+                workloads.remove(key);
+            }
+        });
         running.forEach((root, pods) -> {
             if (!workloads.containsKey(root) && isPlaced(intents, carried, snapshot, root)) {
                 workloads.put(

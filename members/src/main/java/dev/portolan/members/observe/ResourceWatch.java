@@ -60,6 +60,7 @@ final class ResourceWatch implements ResourceEventHandler<GenericKubernetesResou
 
     private volatile boolean synced;
     private volatile boolean failedOnce;
+    private volatile boolean denied;
     private volatile Optional<ProbeFailure> refusal = Optional.empty();
 
     /**
@@ -138,6 +139,11 @@ final class ResourceWatch implements ResourceEventHandler<GenericKubernetesResou
         return failedOnce;
     }
 
+    /** Returns true if the member's last refusal was HTTP 403 or 404. */
+    boolean isDenied() {
+        return denied;
+    }
+
     private void failed(Throwable failure) {
         failedOnce = true;
         LOG.debug(
@@ -151,6 +157,7 @@ final class ResourceWatch implements ResourceEventHandler<GenericKubernetesResou
                         "list %s: %s (HTTP %d)"
                                 .formatted(
                                         type, refused.getStatus().getMessage(), refused.getCode());
+                denied = refused.getCode() == 403 || refused.getCode() == 404;
                 refusal = Optional.of(ProbeFailure.of(refused.getCode(), true, detail));
             }
         }

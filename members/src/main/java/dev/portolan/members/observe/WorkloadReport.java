@@ -159,8 +159,9 @@ public record WorkloadReport(
             int active = status(live, "active");
             int done = status(live, "succeeded");
             int completions = live.at("spec", "completions").asInt(1);
-            return new Counts(
-                    completions, active + done, active + done, active + done, active + done);
+            // Active pods include Pending ones.
+            int ready = status(live, "ready") + done;
+            return new Counts(completions, active + done, ready, active + done, ready);
         }
         return Counts.NONE;
     }

@@ -35,8 +35,17 @@ final class BatchStatus {
         putProgress(status, copies.values());
         putSuspended(input, status, copies.values());
         Map<String, JobOutcome> results = new TreeMap<>(JobOutcome.byMember(input.template()));
+        Set<ClusterName> members = input.intent().shares().keySet();
+        // A former member's failure counts only in place of a successor that has not started.
+        boolean superseded =
+                members.stream()
+                        .noneMatch(member ->
+                                !results.containsKey(member.value())
+                                        && hasNotStarted(input, copies.keySet(), member));
         copies.forEach((member, copy) ->
                 JobOutcome.of(copy)
+                        .filter(result ->
+                                !result.failed() || members.contains(member) || !superseded)
                         .ifPresent(result -> results.putIfAbsent(member.value(), result)));
         if (isFinished(input, copies.keySet(), results.keySet())) {
             putResult(status, results, input.now());
@@ -111,8 +120,12 @@ final class BatchStatus {
                 && members.stream()
                         .allMatch(member ->
                                 finished.contains(member.value())
-                                        || (input.answering(member).isPresent()
-                                                && !started.contains(member)));
+                                        || hasNotStarted(input, started, member));
+    }
+
+    private static boolean hasNotStarted(
+            StatusInput input, Set<ClusterName> started, ClusterName member) {
+        return input.answering(member).isPresent() && !started.contains(member);
     }
 
     private static void putResult(ObjectNode status, Map<String, JobOutcome> results, Instant now) {

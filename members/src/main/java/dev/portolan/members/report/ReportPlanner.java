@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Everything that the members' views change in the federation's objects. No I/O; for one thread.
@@ -46,6 +47,7 @@ final class ReportPlanner {
                         views,
                         options,
                         now);
+        var placedTypes = AppliedTypes.placed(picture.intents());
         // Members before placements: what a pod uses is taken off its node's free room before it is
         // taken off what is
         // reserved, so that nobody sees the room twice.
@@ -53,11 +55,14 @@ final class ReportPlanner {
                 .forEach((name, member) -> {
                     MemberView view = views.get(name);
                     if (view != null) {
-                        AdoptionStatus.next(
-                                        member.object().content(),
-                                        ClusterStatus.next(
-                                                member.object().content(), view, serving, now),
-                                        view)
+                        Document stored = member.object().content();
+                        var status = ClusterStatus.next(stored, view, serving, now);
+                        status = AdoptionStatus.next(stored, status, view);
+                        AppliedTypes.next(
+                                        stored,
+                                        status,
+                                        view,
+                                        placedTypes.getOrDefault(name, Set.of()))
                                 .ifPresent(changed ->
                                         transactions.add(
                                                 List.of(update(member.object(), changed))));

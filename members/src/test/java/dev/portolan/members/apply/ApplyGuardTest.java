@@ -20,6 +20,18 @@ class ApplyGuardTest {
     private static final FederationUid LOST = new FederationUid("lost");
 
     @Test
+    void aSharedObjectIsForcedOnlyWithTheMembersConsent() {
+        Document shop = json("{'metadata': {'name': 'shop'}}");
+        Document consenting = json("{'metadata': {'annotations': {'portolan.dev/adopt': 'true'}}}");
+        ApplyGuard guard = guard(ResourceType.NAMESPACES, shop, true);
+        assertThat(guard.mayForce(stamped(shop, FEDERATION, 1))).isFalse();
+        assertThat(guard.mayForce(consenting)).isTrue();
+        assertThat(guard.mayForce(TemplateBody.of(consenting))).isFalse();
+        assertThat(guard(ResourceType.CONFIG_MAPS, config("a"), false).mayForce(config("a")))
+                .isTrue();
+    }
+
+    @Test
     void revisionsFenceOnlyWithinAFederation() {
         ApplyGuard guard = guard(ResourceType.CONFIG_MAPS, config("a"), true);
         assertThat(guard.refusal(stamped(config("a"), FEDERATION, 1812)))

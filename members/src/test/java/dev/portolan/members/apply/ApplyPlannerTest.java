@@ -39,6 +39,51 @@ class ApplyPlannerTest {
     private boolean templatesAreThere;
 
     @Test
+    void aGrownShareScalesAnAutoscaledCopyUpOnce() {
+        want(ResourceType.DEPLOYMENTS, deployment("web", 6), 6, FRA);
+        autoscalers.put(WEB, "web");
+        present.put(WEB, body(WEB, 3));
+        ApplyPlan.Apply grown = plan().applies().getFirst();
+        var guard = new ApplyGuard(grown, false);
+        assertThat(guard.retain(grown.body(), body(WEB, 3))).isEqualTo(body(WEB, 6));
+        Document scaledDown =
+                body(WEB, 6).edit(root -> root.withObject("/spec").put("replicas", 4));
+        assertThat(guard.retain(grown.body(), scaledDown)).isEqualTo(scaledDown);
+    }
+
+    @Test
+    void aStatefulSetThatOwnsItsClaimsIsStoppedUntilItsTemplateIsDeleted() {
+        ResourceKey db = key(ResourceType.STATEFUL_SETS, "db");
+        String policy = "persistentVolumeClaimRetentionPolicy";
+        Document template =
+                statefulSet("db")
+                        .edit(root ->
+                                root.withObject("/spec/" + policy)
+                                        .put("whenDeleted", "Delete")
+                                        .put("whenScaled", "Delete"));
+        templatesAreThere = true;
+        want(ResourceType.STATEFUL_SETS, template, 1, LON);
+        present.put(db, body(db, 1));
+        assertThat(plan().deletes()).isEmpty();
+        Document stopped = plan().applies().getFirst().body();
+        assertThat(stopped.at("spec", "replicas").asInt(1)).isZero();
+        assertThat(stopped.text("spec", policy, "whenScaled")).isEqualTo("Retain");
+        present.put(db, stopped);
+        assertThat(plan().applies()).isEmpty();
+
+        want(ResourceType.STATEFUL_SETS, template, 1, FRA);
+        copies.put(db, Map.of(LON, new Copy(1, 1)));
+        assertThat(plan().applies()).as("beside another writer").isEmpty();
+        copies.clear();
+        assertThat(plan().applies().getFirst().body()).isEqualTo(body(db, 1));
+
+        intents.clear();
+        assertThat(plan().deletes()).as("without a policy").isEmpty();
+        templatesAreThere = false;
+        assertThat(plan().deletes()).containsExactly(db);
+    }
+
+    @Test
     void sendsConfigurationBeforeWorkloads() {
         want(ResourceType.DEPLOYMENTS, deployment("web", 5), 2, FRA);
         want(ResourceType.CONFIG_MAPS, config("settings"), 0, FRA);
@@ -185,9 +230,9 @@ class ApplyPlannerTest {
     void aMoveEndsEvenIfAnAutoscalerKeepsTheNewCopyBelowItsShare() {
         want(ResourceType.DEPLOYMENTS, deployment("web", 4), 4, LON);
         present.put(WEB, body(WEB, 4));
-        copies.put(WEB, Map.of(FRA, new Copy(4, 4), LON, new Copy(2, 1).autoscaled()));
+        copies.put(WEB, Map.of(FRA, new Copy(4, 4), LON, new Copy(2, 1).autoscaled(4)));
         assertThat(plan().deletes()).isEmpty();
-        copies.put(WEB, Map.of(FRA, new Copy(4, 4), LON, new Copy(2, 2).autoscaled()));
+        copies.put(WEB, Map.of(FRA, new Copy(4, 4), LON, new Copy(2, 2).autoscaled(4)));
         assertThat(plan().deletes()).containsExactly(WEB);
     }
 

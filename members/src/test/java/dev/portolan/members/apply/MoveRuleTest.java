@@ -20,6 +20,14 @@ class MoveRuleTest {
     private static final ClusterName TYO = new ClusterName("tyo");
 
     @Test
+    void anAutoscaledCopyFillsOnlyTheShareThatItHasReceived() {
+        Intent drained = intent(deployment("web", 6), 6, Map.of(LON, 6));
+        assertThat(fra(drained, new Copy(3, 3), new Copy(3, 3).autoscaled(3))).isEqualTo(3);
+        assertThat(fra(drained, new Copy(3, 3), new Copy(6, 4).autoscaled(6))).isEqualTo(2);
+        assertThat(fra(drained, new Copy(3, 3), new Copy(6, 6).autoscaled(6))).isZero();
+    }
+
+    @Test
     void aMoveKeepsTheOldCopiesUntilTheNewOnesAreReady() {
         Intent moved = intent(deployment("web", 3), 3, Map.of(LON, 3));
         assertThat(MoveRule.replicas(moved, FRA, Map.of(FRA, new Copy(3, 3)))).isEqualTo(3);

@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
@@ -54,6 +55,29 @@ class MemberProberIT {
         assertThat(probe(_ -> new Reply(code, body), reason).message())
                 .contains(words)
                 .containsPattern("; (check|run|grant|lower) ");
+    }
+
+    @Test
+    void aFailingListOfAutoscalersIsNotTakenForAnEmptyOne() throws Exception {
+        String groups = "{'groups': [{'versions': [{'groupVersion': 'autoscaling/v2'}]}]}";
+        String resources =
+                """
+                {'groupVersion': 'autoscaling/v2', 'resources': [
+                  {'name': 'horizontalpodautoscalers', 'kind': 'HorizontalPodAutoscaler'}]}
+                """;
+        String failure = "{'apiVersion': 'v1', 'kind': 'Status', 'code': 500, 'message': 'busy'}";
+        Map<String, Reply> replies =
+                Map.of(
+                        "/apis",
+                        new Reply(200, groups),
+                        "/apis/autoscaling/v2",
+                        new Reply(200, resources),
+                        "/apis/autoscaling/v2/horizontalpodautoscalers",
+                        new Reply(500, failure));
+        assertThat(
+                        probe(path -> replies.getOrDefault(path, emptyCluster(path)), "ApiFailing")
+                                .message())
+                .contains("list horizontalpodautoscalers.autoscaling: busy");
     }
 
     @Test

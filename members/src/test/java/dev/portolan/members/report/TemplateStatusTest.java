@@ -40,6 +40,18 @@ class TemplateStatusTest {
     private Instant now = Instant.EPOCH;
 
     @Test
+    void aFormerMembersFailureDoesNotFailItsSuccessor() {
+        given(
+                ResourceType.JOBS,
+                "'conditions': [{'type': 'Failed', 'status': 'True'}]",
+                "'active': 1");
+        shares = Map.of(LON, 1);
+        assertThat(conditions()).isEmpty();
+        report(LON, COMPLETE);
+        assertThat(conditions()).contains("Complete=True CompletionsReached");
+    }
+
+    @Test
     void addsTheMembersUpAndWritesOnce() {
         given(ResourceType.DEPLOYMENTS, ROLLED_OUT, ROLLED_OUT);
         assertThat(status("/readyReplicas")).isEqualTo("4");

@@ -40,16 +40,16 @@ public final class VolumeAffinityFilter implements Filter {
                         .mapToInt(scene.fleet()::position)
                         .filter(c -> c >= 0 && rulings.of(c).keeps())
                         .count();
-        if (policy.spread().stream().anyMatch(level -> level.maxGroups() > 0)) {
+        if (usable < pinned.size()
+                || policy.spread().stream().anyMatch(level -> level.maxGroups() > 0)) {
             return false;
         }
         int maxClusters = policy.replicas().maxClusters();
         return switch (policy.replicas().mode()) {
             // If the policy chooses among clusters, a new copy could displace one that has data.
-            case Duplicate -> usable > 0 && maxClusters == 0 && policy.clusterGroups().isEmpty();
+            case Duplicate -> maxClusters == 0 && policy.clusterGroups().isEmpty();
             case Divide ->
-                    usable == pinned.size()
-                            && (maxClusters == 0 || pinned.size() < maxClusters)
+                    (maxClusters == 0 || pinned.size() < maxClusters)
                             && !workload.sharesClaim()
                             && workload.replicas()
                                     > pinned.values().stream().mapToInt(Integer::intValue).sum();

@@ -61,16 +61,24 @@ public final class Scene {
         }
         if (replicas[cluster] > 0
                 && seen.pendingUntil().filter(until -> !until.isAfter(now)).isPresent()) {
-            // The report may still count pending pods that an earlier decision has moved.
-            replicas[cluster] =
-                    Math.min(
-                            replicas[cluster],
-                            Math.max(seen.ready(), replicas[cluster] - seen.pending()));
+            if (!isStartedBatch(seen)) {
+                // The report may still count pending pods that an earlier decision has moved.
+                replicas[cluster] =
+                        Math.min(
+                                replicas[cluster],
+                                Math.max(seen.ready(), replicas[cluster] - seen.pending()));
+            }
             stuck.set(cluster);
         }
         seen.refusal()
                 .filter(refusal -> !refusal.movesAt().isAfter(now))
                 .ifPresent(refusal -> limit(cluster, refusal.accepted()));
+    }
+
+    /** A Job moves only whole, so one pod that runs or has succeeded keeps all of its share. */
+    private boolean isStartedBatch(Placement.ClusterStatus seen) {
+        return request.workload().ref().isBatch()
+                && (seen.ready() > 0 || seen.observed().pods() > 0);
     }
 
     private void limit(int cluster, int accepted) {

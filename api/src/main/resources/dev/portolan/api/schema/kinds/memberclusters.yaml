@@ -97,6 +97,10 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}
+                appliedTypes:
+                  type: array
+                  description: Resource types of which the cluster may hold copies, beyond those that Portolan always watches. A type stays listed until its last copy is deleted.
+                  items: {type: string}
                 adoptable:
                   type: object
                   description: Replicas of workloads that another federation left in the cluster, by NAMESPACE/NAME-KIND. The annotation portolan.dev/adopt lets this federation take them over.
