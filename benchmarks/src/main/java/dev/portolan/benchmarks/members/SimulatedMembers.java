@@ -1,6 +1,7 @@
 package dev.portolan.benchmarks.members;
 
 import dev.portolan.benchmarks.Patience;
+import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.members.agent.AgentPace;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
@@ -15,6 +16,9 @@ import dev.portolan.simulator.network.Location;
 
 import io.vertx.core.Vertx;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -31,6 +35,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+
+import javax.net.ssl.SSLSocket;
 
 /**
  * Many simulated members, reached over TLS. Each renews its agent's Lease at the default pace, but
@@ -59,6 +65,7 @@ final class SimulatedMembers implements AutoCloseable {
                     SimulatedFleet.start(
                             plan, folder, vertx, InstantSource.system(), new SecureRandom()));
         }
+        all().forEach(SimulatedMembers::warmUp);
         long periodMillis = AgentPace.DEFAULTS.heartbeat().toMillis();
         var phases = new Random(1);
         for (SimulatedCluster member : all()) {
@@ -115,6 +122,18 @@ final class SimulatedMembers implements AutoCloseable {
                                         && member.isAgentReady()
                                         && !member.status().nodeShapes().isEmpty())
                         .count();
+    }
+
+    /** A server builds its TLS context on first use. Hundreds at once would time out the probes. */
+    private static void warmUp(SimulatedCluster member) {
+        URI api = URI.create(member.apiUrl());
+        var sockets = ControlClient.trusting(member.caCertificate()).getSocketFactory();
+        try (var socket = (SSLSocket) sockets.createSocket(api.getHost(), api.getPort())) {
+            socket.setSoTimeout((int) Duration.ofMinutes(1).toMillis());
+            socket.startHandshake();
+        } catch (IOException e) {
+            throw new UncheckedIOException(member.name() + " does not answer", e);
+        }
     }
 
     private static MemberPlan plan(int number) {
