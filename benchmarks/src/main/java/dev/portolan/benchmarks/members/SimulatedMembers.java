@@ -45,6 +45,9 @@ import javax.net.ssl.SSLSocket;
 final class SimulatedMembers implements AutoCloseable {
     static final String MEMBER_CLUSTERS = "/apis/portolan.dev/v1alpha1/memberclusters";
 
+    /** The members of a fleet start at once; too many would miss their deadline to listen. */
+    private static final int FLEET_SIZE = 5;
+
     private static final int FIRST_NETWORK = 41;
     private static final Location PLACE = Location.parse("aws/eu-central-1");
 
@@ -57,7 +60,7 @@ final class SimulatedMembers implements AutoCloseable {
         var groups =
                 IntStream.range(0, count)
                         .mapToObj(SimulatedMembers::plan)
-                        .gather(Gatherers.windowFixed(MemberPlan.MAX_INDEX))
+                        .gather(Gatherers.windowFixed(FLEET_SIZE))
                         .toList();
         for (List<MemberPlan> plans : groups) {
             var plan = new FleetPlan(FIRST_NETWORK + fleets.size(), false, PLACE, plans);
@@ -139,7 +142,7 @@ final class SimulatedMembers implements AutoCloseable {
     private static MemberPlan plan(int number) {
         return new MemberPlan(
                 new ClusterName("member-" + number),
-                1 + number % MemberPlan.MAX_INDEX,
+                1 + number % FLEET_SIZE,
                 PLACE,
                 List.of("eu-central-1a"),
                 List.of(MemberPlan.NodeGroup.of("m6i.4xlarge", 10, 16, 64)),
