@@ -17,7 +17,7 @@ final class Lab implements AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofMinutes(15);
 
-    private static final String NAME = System.getenv().getOrDefault("PORTOLAN_LAB", "lab");
+    private static final String NAME = System.getenv().getOrDefault("LAB_NAME", "lab");
     private static final Path TEMP = Path.of(System.getenv().getOrDefault("TMPDIR", "/tmp"));
 
     private final boolean startedHere;

@@ -38,7 +38,7 @@ final class Federation implements AutoCloseable {
             List.of("--set", "members.unreachableAfter=12s", "--set", "members.observe=2s");
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final String NAME = System.getenv().getOrDefault("PORTOLAN_LAB", "lab");
+    private static final String NAME = System.getenv().getOrDefault("LAB_NAME", "lab");
     private static final Path TEMP = Path.of(System.getenv().getOrDefault("TMPDIR", "/tmp"));
     private static final Path HOME = TEMP.resolve("portolan-" + NAME);
 

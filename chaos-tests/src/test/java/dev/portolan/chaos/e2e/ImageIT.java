@@ -56,10 +56,9 @@ class ImageIT {
             alpha.apply(MANIFESTS);
             CommandResult ready =
                     alpha.attempt("wait", "--for=condition=Ready", "pod/portolan", "--timeout=90s");
-            assertThat(alpha.run("logs", "portolan", "--all-containers"))
-                    .contains("event=api_started")
-                    .doesNotContain("Exception", "Error");
-            ready.success();
+            String log = alpha.run("logs", "portolan", "--all-containers");
+            assertThat(log).contains("event=api_started").doesNotContain("Exception", "Error");
+            assertThat(ready.exit()).as(alpha.run("describe", "pod/portolan") + log).isZero();
             String address = alpha.field("pod/portolan", "{.status.podIP}");
             eventually(() ->
                     assertThat(

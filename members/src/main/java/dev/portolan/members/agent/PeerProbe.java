@@ -4,9 +4,11 @@ import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientConfig;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +16,7 @@ import org.slf4j.LoggerFactory;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -32,9 +35,16 @@ public final class PeerProbe {
      * @param source the local address of the connections; empty lets the system choose
      */
     public PeerProbe(Vertx vertx, Optional<InetAddress> source, Duration timeout) {
-        var options = new HttpClientOptions().setConnectTimeout((int) timeout.toMillis());
-        source.ifPresent(address -> options.setLocalAddress(address.getHostAddress()));
-        this.http = vertx.createHttpClient(options);
+        // Vert.x 5.2 ignores the local address of HttpClientOptions.
+        var config =
+                new HttpClientConfig()
+                        .setVersions(List.of(HttpVersion.HTTP_1_1))
+                        .setConnectTimeout(timeout);
+        source.ifPresent(address ->
+                config.getTcpConfig()
+                        .setLocalAddress(
+                                SocketAddress.inetSocketAddress(0, address.getHostAddress())));
+        this.http = vertx.createHttpClient(config);
         this.timeout = timeout;
     }
 
