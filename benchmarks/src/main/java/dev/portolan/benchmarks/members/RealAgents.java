@@ -21,7 +21,7 @@ record RealAgents(Lab lab) {
         rows.add(
                 Row.of(
                         "join of a real cluster until it is Ready with its agent (image already on"
-                            + " the node), median of 3",
+                                + " the node), median of 3",
                         seconds,
                         "s",
                         new Row.Goal.AtMost(GOAL_JOIN_SECONDS)));

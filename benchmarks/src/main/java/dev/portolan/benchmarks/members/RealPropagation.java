@@ -106,7 +106,7 @@ final class RealPropagation {
                                             .formatted(kubectl, portolan))),
                     Row.of(
                             "restart of the control node with those objects in place, counted by"
-                                + " the members",
+                                    + " the members",
                             writesAfterRestart(),
                             "writes",
                             new Row.Goal.AtMost(0)));

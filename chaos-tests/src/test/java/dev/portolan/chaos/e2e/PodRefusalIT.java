@@ -75,7 +75,7 @@ class PodRefusalIT {
                         control.field(
                                 "placement/app-" + kind,
                                 "{.spec.clusters[*].cluster}:"
-                                    + " {.status.clusters[*].refusal.message}"))
+                                        + " {.status.clusters[*].refusal.message}"))
                 .startsWith("beta: ")
                 .contains(words);
         assertThat(control.run("get", "events", "--field-selector=reason=PodsRefused"))

@@ -111,7 +111,7 @@ class PropagationIT {
                                 "pods",
                                 "-l=app=db",
                                 "-o=jsonpath={.items[*].spec.containers[0].env[0].value}"
-                                    + " {.items[*].status.phase}"))
+                                        + " {.items[*].status.phase}"))
                 .containsExactly("2 Running", "2 Running");
     }
 

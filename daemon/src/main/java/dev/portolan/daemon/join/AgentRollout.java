@@ -37,7 +37,7 @@ final class AgentRollout {
                 .or(() ->
                         Optional.of(
                                 "the agent is not ready yet (its log: kubectl -n portolan-system"
-                                    + " logs -l app.kubernetes.io/name=portolan-agent)"));
+                                        + " logs -l app.kubernetes.io/name=portolan-agent)"));
     }
 
     private static boolean isComplete(Document deployment) {

@@ -56,7 +56,7 @@ public final class JoinOptions {
             names = "--skip-dns",
             description =
                     "Prints the change to CoreDNS instead of making it; --skip-dns=false undoes"
-                        + " that.")
+                            + " that.")
     Optional<Boolean> skipDns = Optional.empty();
 
     @Option(

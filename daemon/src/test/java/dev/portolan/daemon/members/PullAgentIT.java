@@ -70,7 +70,7 @@ class PullAgentIT {
                 KubectlApply.read(
                                 "namespace",
                                 "{apiVersion: v1, kind: Namespace, metadata: {name:"
-                                    + " portolan-system}}")
+                                        + " portolan-system}}")
                         .getFirst());
         MemberConnection own = connect(member.url(), member.credentials());
         for (Document secret :

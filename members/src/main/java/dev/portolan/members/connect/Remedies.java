@@ -41,7 +41,7 @@ public final class Remedies {
         if (httpCode == 409 && message.startsWith("Apply failed with")) {
             return Optional.of(
                     "remove the field from the manifest, or annotate the object in the member with"
-                        + " portolan.dev/adopt=true");
+                            + " portolan.dev/adopt=true");
         }
         if (httpCode == 422) {
             return Optional.of(
