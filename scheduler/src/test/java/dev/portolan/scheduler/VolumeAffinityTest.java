@@ -8,16 +8,21 @@ import static dev.portolan.model.fixture.WorkloadFixture.aStatefulSet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.fixture.ClusterFixture;
 import dev.portolan.model.fixture.FleetFixture;
 import dev.portolan.model.fixture.PolicyFixture;
 import dev.portolan.model.fixture.WorkloadFixture;
+import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.policy.ReplicaRule;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 class VolumeAffinityTest {
@@ -45,6 +50,24 @@ class VolumeAffinityTest {
         assertThat(Decisions.shares(plan)).isEqualTo(Map.of("fra", 1));
         assertThat(plan.unplaced()).isOne();
         assertThat(Decisions.verdict(plan, "lon").toString()).contains("its volumes are on [fra]");
+    }
+
+    @Test
+    void startsBesideTheOtherUserOfItsClaim() {
+        assertThat(Decisions.shares(besideUsersOn(even, "lon"))).isEqualTo(Map.of("lon", 3));
+        assertThat(Decisions.shares(besideUsersOn(even.withoutVolumeAffinity(), "lon"))).hasSize(3);
+    }
+
+    @Test
+    void waitsIfTheClusterOfASharedClaimIsNotSelected() {
+        Plan plan = besideUsersOn(aPolicy("all").onClusters("fra"), "lon");
+        assertThat(plan.clusters()).isEmpty();
+        assertThat(Decisions.verdict(plan, "fra").reason()).contains("user-lon=[lon]");
+    }
+
+    @Test
+    void waitsIfItsClaimsAreInDifferentClusters() {
+        assertThat(besideUsersOn(even, "fra", "lon").unplaced()).isEqualTo(3);
     }
 
     @Test
@@ -113,5 +136,25 @@ class VolumeAffinityTest {
 
     private Map<String, Integer> shares(WorkloadFixture workload, PolicyFixture policy) {
         return Decisions.shares(Decisions.decide(fleet, workload.under(policy)));
+    }
+
+    private Plan besideUsersOn(PolicyFixture policy, String... clusters) {
+        Map<String, Set<ClusterName>> users = new HashMap<>();
+        for (String cluster : clusters) {
+            users.put("user-" + cluster, Set.of(new ClusterName(cluster)));
+        }
+        PlacementRequest alone =
+                aDeployment("web").withReplicas(3).sharingClaim("pages").under(policy);
+        return Decisions.decide(
+                fleet,
+                new PlacementRequest(
+                        alone.workload(),
+                        alone.policy(),
+                        alone.current(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        users));
     }
 }

@@ -84,6 +84,29 @@ final class Commits {
         return commits;
     }
 
+    /**
+     * Returns the commit that stops a workload without a policy and records where its volumes are,
+     * or empty if that is done or in flight. The placement and its template must exist.
+     */
+    Optional<Effect.Commit> stop(ResourceKey key, Term leader, Instant now) {
+        Placement current = mirror.placement(key).orElseThrow();
+        if (underWay.contains(key)
+                || (current.spec().policy().isEmpty() && current.spec().clusters().isEmpty())) {
+            return Optional.empty();
+        }
+        StoredObject template = workloads.template(key).orElseThrow();
+        Optional<StoredObject> stored = mirror.get(key);
+        String reason =
+                "no policy selects it, so it stops; its volumes are on "
+                        + current.replicasWithVolumes().keySet();
+        PlacementWriter.Written next = PlacementWriter.stopped(stored.orElseThrow(), reason, now);
+        underWay.put(next.placement());
+        return Optional.of(
+                new Effect.Commit(
+                        commit(key, next, stored, template, leader),
+                        new Effect.Tell(template, Severity.Warning, "VolumesRetained", reason)));
+    }
+
     private static String display(Preemption.Relief relief) {
         return relief.leaves().stream()
                 .map(leave ->

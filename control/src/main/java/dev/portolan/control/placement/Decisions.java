@@ -83,6 +83,11 @@ final class Decisions {
         return sets.mates(selected).stream().filter(key -> !underWay.contains(key)).toList();
     }
 
+    /** Stops a workload that has lost its policy; see {@link Commits#stop}. */
+    Optional<Effect.Commit> stop(ResourceKey placement, Term leader, Instant now) {
+        return commits.stop(placement, leader, now);
+    }
+
     /** What a decision would be; changes nothing. */
     Plan preview(Workload workload, PlacementPolicy policy, Instant now) {
         return surroundings.decide(decider, workload, policy, now);

@@ -208,6 +208,7 @@ public final class PlacementLoop {
         Selection.Sorted sorted = selection.sort(taken, matcher, now);
         sorted.add(selection.sort(decisions.mates(sorted.selected()), matcher, now));
         sorted.dropped().forEach(decisions::forget);
+        sorted.stopped().forEach(key -> decisions.stop(key, leader, now).ifPresent(effects::add));
         if (mirror.adoptable().isIncomplete()) {
             sorted.selected().keySet().removeIf(key -> mirror.placement(key).isEmpty());
         }

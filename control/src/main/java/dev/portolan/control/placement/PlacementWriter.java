@@ -168,6 +168,37 @@ final class PlacementWriter {
         return new Written(Placement.read(content), content);
     }
 
+    /** Returns a placement without policy and replicas that still records where the volumes are. */
+    static Written stopped(StoredObject stored, String reason, Instant now) {
+        Placement before = Placement.read(stored.content());
+        Condition unscheduled =
+                Condition.of(Placement.SCHEDULED, false, Unselected.REASON, reason, now);
+        Document content =
+                stored.content()
+                        .edit(root -> {
+                            spec(root, List.of());
+                            root.withObject("/spec").put("policy", "").put("replicas", 0);
+                            ObjectNode status = root.withObject("/status");
+                            status.remove(
+                                    List.of(
+                                            "nominated",
+                                            "preempted",
+                                            "verdicts",
+                                            "refusals",
+                                            "opinions"));
+                            status.put("unplaced", 0).put("reason", reason);
+                            setRetainedVolumes(status, before.volumesRetainedAfter(List.of()));
+                            status.set(
+                                    "history",
+                                    Json.array(history(before.status(), List.of(), reason, now)));
+                            status.set(
+                                    "conditions",
+                                    Json.array(
+                                            unscheduled.mergeInto(before.status().conditions())));
+                        });
+        return new Written(Placement.read(content), content);
+    }
+
     /** The object of a placement of which replicas have moved. */
     static Written moved(
             StoredObject stored, List<ClusterReplicas> clusters, String reason, Instant now) {

@@ -21,21 +21,26 @@ import java.util.Optional;
  *
  * @param quotas with the decisions that are under way
  */
-record Requests(Mirror mirror, QuotaUse quotas, Opinions opinions) {
+record Requests(Mirror mirror, QuotaUse quotas, Opinions opinions, VolumeClaimIndex claims) {
     PlacementRequest of(
             Workload workload, PlacementPolicy policy, Map<ClusterName, ResourceVector> yielded) {
         VolumePlaces volumes = mirror.volumes();
         Optional<Placement> current = mirror.startingPoint(workload);
+        var claimUsers = claims.otherUsers(workload);
         return new PlacementRequest(
                 workload,
                 effective(forKind(policy, workload.ref()), workload, volumes),
                 current,
-                volumes.of(workload.ref(), preferred -> isReady(preferred) && !hasVolumes(current)),
+                volumes.of(
+                        workload.ref(),
+                        preferred ->
+                                isReady(preferred) && !hasVolumes(current) && claimUsers.isEmpty()),
                 quotas.limitsFor(workload),
                 policy.spec().plugins().isEmpty()
                         ? List.of()
                         : opinions.of(Placement.key(workload.ref())),
-                yielded);
+                yielded,
+                claimUsers);
     }
 
     private static boolean hasVolumes(Optional<Placement> current) {

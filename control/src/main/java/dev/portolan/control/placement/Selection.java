@@ -1,6 +1,7 @@
 package dev.portolan.control.placement;
 
 import dev.portolan.model.control.EventSink.Severity;
+import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.ResourceKey;
@@ -32,12 +33,17 @@ final class Selection {
     /**
      * @param selected by the placement's key
      * @param dropped placements that are not to be any more
+     * @param stopped the dropped placements that stay, without replicas, as a record of volumes
      */
     record Sorted(
-            Map<ResourceKey, Selected> selected, List<ResourceKey> dropped, List<Effect> effects) {
+            Map<ResourceKey, Selected> selected,
+            List<ResourceKey> dropped,
+            List<ResourceKey> stopped,
+            List<Effect> effects) {
         void add(Sorted more) {
             selected.putAll(more.selected());
             dropped.addAll(more.dropped());
+            stopped.addAll(more.stopped());
             effects.addAll(more.effects());
         }
     }
@@ -62,7 +68,12 @@ final class Selection {
     }
 
     Sorted sort(List<ResourceKey> placements, PolicyMatcher matcher, Instant now) {
-        Sorted sorted = new Sorted(new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
+        Sorted sorted =
+                new Sorted(
+                        new LinkedHashMap<>(),
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new ArrayList<>());
         for (ResourceKey key : placements) {
             Optional<StoredObject> template = workloads.template(key);
             Optional<PlacementPolicy> policy =
@@ -95,13 +106,33 @@ final class Selection {
                 .min(Instant::compareTo);
     }
 
-    /** The template or its policy is gone, by somebody's will: so is the placement. */
+    /** Deletes a placement without a template or policy, unless its template still has volumes. */
     private void drop(ResourceKey key, Sorted sorted) {
+        boolean recordsVolumes = recordsVolumes(key);
         workloads.forget(key);
         sorted.dropped().add(key);
+        if (recordsVolumes) {
+            sorted.stopped().add(key);
+            return;
+        }
         mirror.get(key)
                 .map(placement -> new Effect.Remove(key, placement.revision()))
                 .ifPresent(sorted.effects()::add);
+    }
+
+    private boolean recordsVolumes(ResourceKey key) {
+        Optional<Placement> placement =
+                mirror.placement(key).filter(found -> !found.replicasWithVolumes().isEmpty());
+        if (placement.isEmpty() || workloads.template(key).isEmpty()) {
+            return false;
+        }
+        if (workloads.known(key).isEmpty()) {
+            workloads.readIfPossible(key);
+        }
+        return workloads
+                .known(key)
+                .map(Workload::hasPersistentData)
+                .orElse(!placement.get().status().retainedVolumes().isEmpty());
     }
 
     private Optional<Workload> read(

@@ -30,6 +30,7 @@ final class Surroundings {
     private Neighbourhood neighbourhood;
     private FleetAssembler fleet;
     private QuotaUse quotas;
+    private VolumeClaimIndex claims = new VolumeClaimIndex();
 
     /**
      * @param changes noted by the others
@@ -63,7 +64,8 @@ final class Surroundings {
         follow();
         return decider.decide(
                 fleet.viewFor(workload, policy, mirror.revision()),
-                new Requests(mirror, quotas, workloads.opinions()).of(workload, policy, yielded),
+                new Requests(mirror, quotas, workloads.opinions(), claims)
+                        .of(workload, policy, yielded),
                 now);
     }
 
@@ -81,7 +83,8 @@ final class Surroundings {
 
     PlacementRequest requestFor(Workload workload, PlacementPolicy policy) {
         follow();
-        return new Requests(mirror, quotas, workloads.opinions()).of(workload, policy, Map.of());
+        return new Requests(mirror, quotas, workloads.opinions(), claims)
+                .of(workload, policy, Map.of());
     }
 
     /** Whether no policy wants it with others or away from them. */
@@ -128,6 +131,7 @@ final class Surroundings {
         neighbourhood = workloads.neighbourhood();
         fleet = new FleetAssembler(neighbourhood);
         quotas = new QuotaUse(mirror);
+        claims = new VolumeClaimIndex();
         fleet.members(mirror.members().values());
         fleet.services(mirror.services());
         var _ = changes.followed();
@@ -138,6 +142,8 @@ final class Surroundings {
     private void follow(ResourceKey key) {
         Optional<Placement> inForce = underWay.get(key).or(() -> mirror.placement(key));
         fleet.remove(key);
+        claims.remove(key);
+        inForce.ifPresent(claims::add);
         inForce.ifPresentOrElse(
                 placement -> {
                     fleet.put(

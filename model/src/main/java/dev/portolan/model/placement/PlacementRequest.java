@@ -9,6 +9,7 @@ import dev.portolan.model.workload.Workload;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One workload to decide on.
@@ -19,6 +20,8 @@ import java.util.Optional;
  * @param quotas the limits of its namespace; empty where there are none
  * @param opinions of the plug-ins that its policy names
  * @param yielded what others that run on a cluster would give up for it, as if they had
+ * @param claimUsers the clusters with the volumes of each other workload that mounts one of its
+ *     PersistentVolumeClaims, by the name of that workload's placement
  */
 public record PlacementRequest(
         Workload workload,
@@ -27,12 +30,14 @@ public record PlacementRequest(
         List<VolumePlace> volumes,
         List<QuotaLimit> quotas,
         List<PluginOpinion> opinions,
-        Map<ClusterName, ResourceVector> yielded) {
+        Map<ClusterName, ResourceVector> yielded,
+        Map<String, Set<ClusterName>> claimUsers) {
     public PlacementRequest {
         volumes = List.copyOf(volumes);
         quotas = List.copyOf(quotas);
         opinions = List.copyOf(opinions);
         yielded = Map.copyOf(yielded);
+        claimUsers = Map.copyOf(claimUsers);
     }
 
     /** A request on which no plug-in is asked and for which nobody gives way. */
@@ -42,7 +47,7 @@ public record PlacementRequest(
             Optional<Placement> current,
             List<VolumePlace> volumes,
             List<QuotaLimit> quotas) {
-        this(workload, policy, current, volumes, quotas, List.of(), Map.of());
+        this(workload, policy, current, volumes, quotas, List.of(), Map.of(), Map.of());
     }
 
     /** A request in a namespace without quotas. */
@@ -59,10 +64,20 @@ public record PlacementRequest(
      * the workload may move freely, or follows the primary of its protected volumes.
      */
     public Map<ClusterName, Integer> pinnedByVolumes() {
-        return current.isPresent()
-                        && workload.isPinnedToVolumes(policy)
-                        && volumes.stream().noneMatch(VolumePlace::primary)
+        return current.isPresent() && staysWithVolumes()
                 ? current.get().replicasWithVolumes()
                 : Map.of();
+    }
+
+    /**
+     * Returns true if the workload has no volumes yet and must start beside {@link #claimUsers}.
+     */
+    public boolean followsClaimUsers() {
+        return !claimUsers.isEmpty() && staysWithVolumes() && pinnedByVolumes().isEmpty();
+    }
+
+    private boolean staysWithVolumes() {
+        return workload.isPinnedToVolumes(policy)
+                && volumes.stream().noneMatch(VolumePlace::primary);
     }
 }

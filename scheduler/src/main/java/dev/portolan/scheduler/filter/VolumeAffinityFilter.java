@@ -1,11 +1,13 @@
 package dev.portolan.scheduler.filter;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.workload.Workload;
 import dev.portolan.scheduler.fleet.Scene;
 
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Keeps a workload with persistent data out of clusters where it would start without that data.
@@ -20,8 +22,11 @@ public final class VolumeAffinityFilter implements Filter {
 
     @Override
     public void rule(Scene scene, Rulings rulings) {
-        Map<ClusterName, Integer> pinned = scene.request().pinnedByVolumes();
-        if (pinned.isEmpty() || mayExpand(scene, rulings, pinned)) {
+        PlacementRequest request = scene.request();
+        boolean follows = request.followsClaimUsers();
+        Map<ClusterName, Integer> pinned =
+                follows ? commonToClaimUsers(request) : request.pinnedByVolumes();
+        if (pinned.isEmpty() ? !follows : mayExpand(scene, rulings, pinned)) {
             return;
         }
         for (int c = 0; c < scene.size(); c++) {
@@ -29,6 +34,16 @@ public final class VolumeAffinityFilter implements Filter {
                 rulings.rule(c, Ruling.BARRED);
             }
         }
+    }
+
+    /** Returns the clusters that all other users of the claims have, each with 0 own replicas. */
+    private static Map<ClusterName, Integer> commonToClaimUsers(PlacementRequest request) {
+        Map<ClusterName, Integer> common = new TreeMap<>();
+        request.claimUsers()
+                .values()
+                .forEach(clusters -> clusters.forEach(name -> common.put(name, 0)));
+        request.claimUsers().values().forEach(common.keySet()::retainAll);
+        return common;
     }
 
     private static boolean mayExpand(
@@ -64,6 +79,9 @@ public final class VolumeAffinityFilter implements Filter {
 
     @Override
     public String awaits(Scene scene) {
+        if (scene.request().followsClaimUsers()) {
+            return "it shares volumes with " + new TreeMap<>(scene.request().claimUsers());
+        }
         return "its volumes are on " + scene.request().pinnedByVolumes().keySet();
     }
 }

@@ -1,0 +1,60 @@
+package dev.portolan.control.placement;
+
+import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.placement.Placement;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
+import dev.portolan.model.workload.Workload;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** An index of placements by the PersistentVolumeClaims they mount. Mutable and for one thread. */
+final class VolumeClaimIndex {
+    private final Map<ResourceKey, Map<String, Set<ClusterName>>> usersByClaim = new HashMap<>();
+    private final Map<ResourceKey, List<ResourceKey>> claimsByPlacement = new HashMap<>();
+
+    /** Adds a placement that is not in the index. A placement without volumes is ignored. */
+    void add(Placement placement) {
+        List<ResourceKey> claims =
+                placement.spec().dependencies().stream()
+                        .filter(used -> used.plural().equals(ResourceType.VOLUME_CLAIMS.plural()))
+                        .map(used -> used.key(placement.namespace()))
+                        .toList();
+        if (claims.isEmpty() || placement.replicasWithVolumes().isEmpty()) {
+            return;
+        }
+        claimsByPlacement.put(placement.key(), claims);
+        for (ResourceKey claim : claims) {
+            usersByClaim
+                    .computeIfAbsent(claim, _ -> new HashMap<>())
+                    .put(placement.name(), placement.replicasWithVolumes().keySet());
+        }
+    }
+
+    void remove(ResourceKey placement) {
+        for (ResourceKey claim : claimsByPlacement.getOrDefault(placement, List.of())) {
+            usersByClaim.computeIfPresent(
+                    claim,
+                    (_, users) -> {
+                        users.remove(placement.name());
+                        return users.isEmpty() ? null : users;
+                    });
+        }
+        claimsByPlacement.remove(placement);
+    }
+
+    /** Returns the clusters of the other users of a workload's claims, by placement name. */
+    Map<String, Set<ClusterName>> otherUsers(Workload workload) {
+        if (!workload.sharesClaim()) {
+            return Map.of();
+        }
+        Map<String, Set<ClusterName>> users = new HashMap<>();
+        workload.dependencies()
+                .forEach(key -> users.putAll(usersByClaim.getOrDefault(key, Map.of())));
+        users.remove(workload.ref().placementName());
+        return users;
+    }
+}
