@@ -18,7 +18,7 @@ class ImportRoutesTest {
             SILENT.replace(
                     "]",
                     ", {'type': 'Serving', 'status': 'True', 'reason': '', 'message': '',"
-                        + " 'lastTransitionTime': '2026-01-01T00:00:00Z'}]");
+                            + " 'lastTransitionTime': '2026-01-01T00:00:00Z'}]");
     private static final String DRAINED =
             "'taints': [{'key': 'portolan.dev/drained', 'effect': 'NoExecute'}]";
 

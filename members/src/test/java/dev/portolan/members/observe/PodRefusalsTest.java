@@ -18,14 +18,14 @@ class PodRefusalsTest {
                     List.of(
                             json(
                                     "{'involvedObject': {'uid': 'u'}, 'message': 'quota',"
-                                        + " 'lastTimestamp': '2026-01-01T00:00:05Z'}")));
+                                            + " 'lastTimestamp': '2026-01-01T00:00:05Z'}")));
 
     @Test
     void aRefusedSurgePodIsShownButMovesNothing() {
         Document deployment =
                 json(
                         "{'status': {'conditions': [{'type': 'ReplicaFailure', 'status': 'True',"
-                            + " 'reason': 'FailedCreate', 'message': 'quota'}]}}");
+                                + " 'reason': 'FailedCreate', 'message': 'quota'}]}}");
         assertThat(refusals.of(ResourceType.DEPLOYMENTS, deployment, List.of()))
                 .contains(refused(0, true));
         assertThat(refusals.of(ResourceType.DEPLOYMENTS, deployment, pod(1, "True")))
