@@ -676,6 +676,7 @@
               <arg>-Werror</arg>
               <arg>-Xplugin:ErrorProne ${portolan.errorprone} ${portolan.nullaway}</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -813,6 +814,7 @@
                 <arg>-Werror</arg>
                 <arg>-Xplugin:ErrorProne ${portolan.errorprone} -Xep:NullAway:OFF</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -945,6 +947,7 @@
               <configuration>
                 <compilerArgs combine.self="override">
                   <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override"/>
                 <showWarnings>false</showWarnings>
@@ -962,6 +965,7 @@
                 <configuration>
                   <compilerArgs combine.self="override">
                     <arg>-J-XX:+UseSerialGC</arg>
+                    <arg>-J-XX:TieredStopAtLevel=1</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
