@@ -34,7 +34,7 @@ spec:
   scoreWeights:
     latency: 3
     capacity: 0.5
-    stability: 0.2
+    stability: 0.5 # at least the weight of capacity, so that a cluster that fills up keeps its replicas
 ---
 # What the window calls for every page stands in the same places, in every area where somebody buys.
 apiVersion: portolan.dev/v1alpha1

@@ -8,6 +8,8 @@ import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.client.PlacementClient;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.LatencySample;
+import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 import dev.portolan.replication.agent.VolumeAgentOptions;
 import dev.portolan.replication.mover.SharedKey;
@@ -42,6 +44,8 @@ public final class Demo implements AutoCloseable {
     private static final int CONTROL_PORT = 8443;
     private static final int SECRET_BYTES = 32;
     private static final Duration SETTLED = Duration.ofSeconds(45);
+    private static final double LATENCY_TOLERANCE = 1.15;
+    private static final double LATENCY_SLACK_MILLIS = 10;
     private static final Duration MEASURED = Duration.ofSeconds(20);
 
     private final DemoOptions options;
@@ -225,19 +229,32 @@ public final class Demo implements AutoCloseable {
                         () ->
                                 federation.members().stream()
                                                 .filter(member ->
-                                                        member.isReady()
-                                                                && member.status().latency().size()
-                                                                        == count - 1)
+                                                        member.isReady() && hasMeasured(member))
                                                 .count()
                                         == count);
         narrator.say(
                 ready
                         ? "all members are ready and have measured their distances"
-                        : "going on, although not every member is ready: "
+                        : "going on, although measurements have not settled; not ready:  "
                                 + federation.members().stream()
                                         .filter(member -> !member.isReady())
                                         .map(member -> member.name().value())
                                         .toList());
+    }
+
+    /**
+     * Returns true if the member's round trips are close to the simulated ones. The load of the
+     * start inflates the first probes, and a shop placed by those would move once they settle.
+     */
+    private boolean hasMeasured(MemberCluster member) {
+        List<LatencySample> samples = member.status().latency();
+        return samples.size() == plan.members().size() - 1
+                && samples.stream()
+                        .allMatch(sample ->
+                                sample.sustainedMillis()
+                                        < fleet.network().roundTrip(member.name(), sample.to())
+                                                        * LATENCY_TOLERANCE
+                                                + LATENCY_SLACK_MILLIS);
     }
 
     private void awaitShop() throws InterruptedException {
