@@ -114,7 +114,10 @@ class RealManifestsTest {
 
     private static ServedKind.Names withCategory(ServedKind.Names names) {
         return new ServedKind.Names(
-                names.singular(), names.shortNames(), List.of("portolan"), names.listKind());
+                names.singular(),
+                names.shortNames(),
+                List.of("portolan", "multicluster"),
+                names.listKind());
     }
 
     private static void compare(Schema theirs, Schema ours, String path, List<String> missing) {
