@@ -67,6 +67,32 @@ record ClusterDigest(
                 latency);
     }
 
+    /**
+     * Returns true if nothing has changed except that free capacity has shrunk. Running replicas
+     * need no free capacity, so a burst of other work must not move them.
+     */
+    boolean isSameOrFullerThan(ClusterDigest before) {
+        var withEarlierCapacity =
+                new ClusterDigest(
+                        ready,
+                        lostSince,
+                        labels,
+                        taints,
+                        place,
+                        storageClasses,
+                        apis,
+                        storage,
+                        nodePools,
+                        before.freeTenths,
+                        latency);
+        return withEarlierCapacity.equals(before)
+                && freeTenths.keySet().equals(before.freeTenths.keySet())
+                && freeTenths.entrySet().stream()
+                        .allMatch(free ->
+                                free.getValue()
+                                        <= before.freeTenths.getOrDefault(free.getKey(), 0L));
+    }
+
     private static boolean isNear(double one, double other) {
         double difference = Math.abs(one - other);
         return difference <= LATENCY_MILLIS || difference <= LATENCY_FACTOR * one;

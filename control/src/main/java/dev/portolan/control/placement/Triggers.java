@@ -114,7 +114,7 @@ final class Triggers {
         if (before.isEmpty() || (!before.get().ready() && now.ready())) {
             return Reach.JOINED;
         }
-        if (before.get().equals(now)) {
+        if (now.isSameOrFullerThan(before.get())) {
             return Reach.UNPLACED;
         }
         boolean lost =

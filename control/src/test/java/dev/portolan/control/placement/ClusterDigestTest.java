@@ -1,0 +1,35 @@
+package dev.portolan.control.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.portolan.model.fixture.ClusterFixture;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Optional;
+
+class ClusterDigestTest {
+    private static final ClusterDigest EMPTY = digest(cluster(8_000));
+    private static final ClusterDigest FULL = digest(cluster(100));
+
+    @Test
+    void aClusterThatFillsUpIsNoReasonToDecideAgain() {
+        assertThat(FULL).isNotEqualTo(EMPTY);
+        assertThat(FULL.isSameOrFullerThan(EMPTY)).isTrue();
+    }
+
+    @Test
+    void newRoomOrAnyOtherChangeIs() {
+        assertThat(EMPTY.isSameOrFullerThan(FULL)).isFalse();
+        assertThat(digest(cluster(100).withLabel("tier", "edge")).isSameOrFullerThan(EMPTY))
+                .isFalse();
+    }
+
+    private static ClusterFixture cluster(long freeMillicores) {
+        return ClusterFixture.aCluster("fra").withFree(1, 8, freeMillicores);
+    }
+
+    private static ClusterDigest digest(ClusterFixture cluster) {
+        return ClusterDigest.of(cluster.build(), Optional.empty());
+    }
+}
