@@ -33,8 +33,7 @@ spec:
         share: 10
   scoreWeights:
     latency: 3
-    capacity: 0.5
-    stability: 0.5 # at least the weight of capacity, so that a cluster that fills up keeps its replicas
+    capacity: 0.1
 ---
 # What the window calls for every page stands in the same places, in every area where somebody buys.
 apiVersion: portolan.dev/v1alpha1
@@ -61,6 +60,7 @@ spec:
     maxClusters: 2
   scoreWeights:
     latency: 3
+    stability: 1.25 # outweighs capacity, so that a cluster that fills up keeps its replicas
 ---
 # Orders, money and parcels stay in Europe, in as few clusters as hold them, near the database.
 apiVersion: portolan.dev/v1alpha1
