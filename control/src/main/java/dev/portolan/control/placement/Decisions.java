@@ -88,7 +88,7 @@ final class Decisions {
         return commits.stop(placement, leader, now);
     }
 
-    /** What a decision would be; changes nothing. */
+    /** Returns the plan for a workload as a dry run, without changing any state. */
     Plan preview(Workload workload, PlacementPolicy policy, Instant now) {
         return surroundings.decide(decider, workload, policy, now);
     }

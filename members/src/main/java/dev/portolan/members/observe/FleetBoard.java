@@ -61,7 +61,7 @@ public final class FleetBoard {
         return replaced;
     }
 
-    /** What is not as it should be in a member, and why. */
+    /** Replaces the reasons why objects are waiting or have failed in a member. */
     public void setProblems(ClusterName member, Map<ResourceKey, String> problems) {
         update(member, view -> view.withProblems(problems));
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 
-/** Who takes the traffic of {@code lon} where {@code dublin} and {@code tokyo} export. */
+/** The routes from the importer {@code lon} to the exporters {@code dublin} and {@code tokyo}. */
 class ImportRoutesTest {
     private static final String SILENT =
             "'conditions': [{'type': 'Ready', 'status': 'False', 'reason': '', 'message': '',"

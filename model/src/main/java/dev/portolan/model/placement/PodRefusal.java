@@ -17,7 +17,7 @@ public record PodRefusal(int accepted, String message, Instant since, Optional<I
     /** Shorter refusals are normal, for example until a new namespace has its ServiceAccount. */
     public static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
-    /** How long the limit outlives the move. Without it, replicas would come straight back. */
+    /** The time for which the limit outlives a move, so that replicas do not return at once. */
     public static final Duration RETRY_DELAY = Duration.ofMinutes(5);
 
     public PodRefusal {

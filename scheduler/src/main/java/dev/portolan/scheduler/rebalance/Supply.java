@@ -87,7 +87,7 @@ public final class Supply {
                 .reduce(ResourceVector.ZERO, ResourceVector::plus);
     }
 
-    /** What the workloads in question hold by themselves, by cluster. */
+    /** Returns the resources that these workloads hold, by cluster name. */
     private static Map<String, ResourceVector> own(List<Demand> demands) {
         Map<String, ResourceVector> own = new HashMap<>();
         for (Demand demand : demands) {
