@@ -22,6 +22,10 @@ import java.util.stream.Stream;
  * An informer's store that keeps one reduced document for each object, within a budget. The
  * informer writes to it while it reads a list page, so whole objects never pile up. It reads back
  * only names. Thread-safe.
+ *
+ * <p>The store announces changes itself and hides them from the informer, whose queue for event
+ * handlers has no bound. The client reads on only after the store returns, so a fast member meets
+ * backpressure.
  */
 final class InformerStore implements ItemStore<GenericKubernetesResource> {
     private static final int BYTES_PER_LISTED_KEY = 96;
@@ -30,6 +34,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
     private final CacheBudget budget;
     private final Function<GenericKubernetesResource, Optional<Document>> reducer;
     private final BooleanSupplier isListing;
+    private final Runnable onChange;
     private final Map<ResourceKey, Document> objects = new ConcurrentHashMap<>();
     private volatile boolean overflowed;
 
@@ -41,7 +46,9 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
             ResourceType type,
             CacheBudget budget,
             Function<GenericKubernetesResource, Optional<Document>> reducer,
-            BooleanSupplier isListing) {
+            BooleanSupplier isListing,
+            Runnable onChange) {
+        this.onChange = onChange;
         this.type = type;
         this.budget = budget;
         this.reducer = reducer;
@@ -72,10 +79,15 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
         return (namespace == null ? "" : namespace) + "/" + object.getMetadata().getName();
     }
 
-    /** Returns no previous object, so the informer announces every change as an addition. */
+    /** Returns the object as its own predecessor, so that the informer queues no event. */
     @Override
-    public synchronized @Nullable GenericKubernetesResource put(
-            String key, GenericKubernetesResource object) {
+    public GenericKubernetesResource put(String key, GenericKubernetesResource object) {
+        store(key, object);
+        onChange.run();
+        return object;
+    }
+
+    private synchronized void store(String key, GenericKubernetesResource object) {
         // Until a list ends, the informer holds its keys, also those of objects that are dropped
         // here.
         listedKeyBytes =
@@ -84,14 +96,17 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
             overflowed = true;
         }
         replace(parse(key), reducer.apply(object).orElse(null));
-        return null;
     }
 
+    /** Returns null, so that the informer queues no event. */
     @Override
-    public synchronized @Nullable GenericKubernetesResource remove(String key) {
-        GenericKubernetesResource removed = get(key);
+    public @Nullable GenericKubernetesResource remove(String key) {
+        boolean wasCached = objects.containsKey(parse(key));
         replace(parse(key), null);
-        return removed;
+        if (wasCached) {
+            onChange.run();
+        }
+        return null;
     }
 
     @Override
@@ -119,7 +134,7 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
         return false;
     }
 
-    private void replace(ResourceKey key, @Nullable Document object) {
+    private synchronized void replace(ResourceKey key, @Nullable Document object) {
         if (closed || overflowed) {
             return;
         }

@@ -10,7 +10,6 @@ import dev.portolan.model.resource.ResourceType;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
-import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 
 import org.slf4j.Logger;
@@ -18,10 +17,11 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /** The informer cache of one resource type in one member. Safe for use by many threads. */
-final class ResourceWatch implements ResourceEventHandler<GenericKubernetesResource> {
+final class ResourceWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ResourceWatch.class);
 
     /** Objects in a list page, as in client-go. */
@@ -63,6 +63,7 @@ final class ResourceWatch implements ResourceEventHandler<GenericKubernetesResou
     private final Runnable onChange;
     private final SharedIndexInformer<GenericKubernetesResource> informer;
     private final InformerStore store;
+    private final AtomicBoolean stopping = new AtomicBoolean();
 
     private volatile boolean failedOnce;
     private volatile boolean denied;
@@ -105,13 +106,14 @@ final class ResourceWatch implements ResourceEventHandler<GenericKubernetesResou
                         type,
                         budget,
                         object -> scope.cached().apply(document(object)),
-                        () -> !informer.isWatching());
+                        () -> !informer.isWatching(),
+                        this::changed);
         informer.removeNamespaceIndex().itemStore(store);
     }
 
     /** Lists and watches in the background, and retries every failure until {@link #stop}. */
     void start() {
-        informer.addEventHandler(this);
+
         informer.exceptionHandler((_, failure) -> {
             failed(failure);
             return true;
@@ -181,26 +183,16 @@ final class ResourceWatch implements ResourceEventHandler<GenericKubernetesResou
         }
     }
 
-    @Override
-    public void onAdd(GenericKubernetesResource added) {
-        if (hasOverflowed() && informer.isRunning()) {
+    private void changed() {
+        if (hasOverflowed() && !stopping.getAndSet(true)) {
             LOG.warn(
                     "event=watch-overflowed member={} type={} objects={}",
                     connection.member(),
                     type,
                     store.size());
-            informer.stop();
+            // The caller holds the informer's cache lock.
+            Thread.startVirtualThread(informer::stop);
         }
-        onChange.run();
-    }
-
-    @Override
-    public void onUpdate(GenericKubernetesResource before, GenericKubernetesResource after) {
-        onAdd(after);
-    }
-
-    @Override
-    public void onDelete(GenericKubernetesResource last, boolean finalStateUnknown) {
         onChange.run();
     }
 

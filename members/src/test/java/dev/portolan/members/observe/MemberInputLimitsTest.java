@@ -33,6 +33,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -83,7 +85,11 @@ class MemberInputLimitsTest {
         var budget = new CacheBudget(50_000, new FleetCacheUsage());
         var store =
                 new InformerStore(
-                        ResourceType.PODS, budget, _ -> Optional.of(Document.empty()), () -> false);
+                        ResourceType.PODS,
+                        budget,
+                        _ -> Optional.of(Document.empty()),
+                        () -> false,
+                        () -> {});
         var pod = new GenericKubernetesResource();
 
         IntStream.range(0, 1_000).forEach(i -> store.put("noisy/" + i, pod));
@@ -116,7 +122,8 @@ class MemberInputLimitsTest {
                                         ResourceType.PODS,
                                         budget,
                                         _ -> Optional.of(Document.empty()),
-                                        () -> false))
+                                        () -> false,
+                                        () -> {}))
                         .toList();
 
         for (InformerStore member : members) {
@@ -192,6 +199,83 @@ class MemberInputLimitsTest {
                                             .edit(root -> root.put("a", "x".repeat(10_000)))))
                     .isEqualTo(CacheBudget.Verdict.COUNTED);
         } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void aSlowReaderStallsTheMembersWatch() throws IOException {
+        int events = 1_000;
+        var sent = new AtomicInteger();
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        exchange.sendResponseHeaders(200, 0);
+                        if (!exchange.getRequestURI().getQuery().contains("watch=true")) {
+                            exchange.getResponseBody()
+                                    .write("{\"metadata\": {}, \"items\": []}".getBytes(UTF_8));
+                            return;
+                        }
+                        while (sent.get() < events) {
+                            Document event =
+                                    Document.empty()
+                                            .edit(root ->
+                                                    root.put("type", "ADDED")
+                                                            .putObject("object")
+                                                            .put("apiVersion", "v1")
+                                                            .put("kind", "Node")
+                                                            .put("padding", "x".repeat(50_000))
+                                                            .putObject("metadata")
+                                                            .put(
+                                                                    "name",
+                                                                    "n" + sent.incrementAndGet()));
+                            exchange.getResponseBody()
+                                    .write((event.toJson() + "\n").getBytes(UTF_8));
+                        }
+                    }
+                });
+        server.start();
+        var credentials =
+                new MemberCredentials(Optional.empty(), Optional.of("token"), Optional.empty());
+        var resume = new CompletableFuture<Boolean>();
+        Duration timeout = Duration.ofSeconds(60);
+        try (var clients = new MemberClients(timeout);
+                var member =
+                        new MemberConnection(
+                                new ClusterName("fra"),
+                                clients.open(
+                                        "http://127.0.0.1:" + server.getAddress().getPort(),
+                                        credentials),
+                                timeout)) {
+            var watch =
+                    new ResourceWatch(
+                            member,
+                            new ApiCatalog.Resource(ResourceType.NODES, "v1", "Node", false),
+                            ResourceWatch.Scope.NAMES,
+                            new CacheBudget(1 << 24, new FleetCacheUsage()),
+                            () -> {
+                                // The end of the first list is announced on an event loop.
+                                if (Thread.currentThread().isVirtual()) {
+                                    resume.join();
+                                }
+                            });
+            watch.start();
+
+            var seen = new AtomicInteger();
+            await().atMost(timeout)
+                    .until(() ->
+                            !watch.objects().isEmpty() && seen.getAndSet(sent.get()) == sent.get());
+            assertThat(watch.objects()).hasSize(1);
+            assertThat(sent).hasValueLessThan(events);
+
+            resume.complete(true);
+            await().atMost(timeout).until(() -> watch.objects().size() == events);
+            watch.stop();
+        } finally {
+            resume.complete(true);
             server.stop(0);
         }
     }
