@@ -9,7 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the exchanges of the JDK's HTTP server, which has no limits per server of its own.
+ * Runs the exchanges of a {@link PageListener}, each from the moment that it is accepted.
  * Interrupting an exchange closes its connection. A new exchange displaces the oldest one, so
  * stalled clients cannot make a liveness probe fail. Thread-safe.
  */

@@ -5,13 +5,14 @@ import static dev.portolan.dns.fixture.StreamClient.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.dns.plugin.BlockTerms;
 import dev.portolan.dns.plugin.Handler;
 import dev.portolan.dns.plugin.Listening;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
+import dev.portolan.dns.plugin.ServerParts.PageContent;
 import dev.portolan.dns.plugin.Transport;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.QueryDecoder;
@@ -51,7 +52,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Clients that send too much, stall, or read no replies. */
@@ -207,26 +207,39 @@ class ClientLimitsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, PT1H", "64, PT0.1S"})
-    void aStalledRequestForAPageIsDisplacedOrTimesOut(int maxExchanges, Duration deadline)
-            throws Exception {
-        HttpServer server = HttpServer.create(LOOPBACK, 0);
-        var started = new CountDownLatch(1);
-        try (var executor = new PageExecutor(maxExchanges, deadline)) {
-            server.setExecutor(exchange -> {
-                executor.execute(exchange);
-                started.countDown();
-            });
-            server.start();
-            try (Socket stalled = send(server.getAddress(), "GET /health HT")) {
-                started.await();
-                try (Socket _ = send(server.getAddress(), "GET /health HT")) {
-                    assertThatThrownBy(new DataInputStream(stalled.getInputStream())::readByte)
-                            .isInstanceOfAny(EOFException.class, SocketException.class);
-                }
+    @CsvSource({"1, PT1H, GET /health HT", "1, PT1H, ''", "64, PT0.1S, ''"})
+    void aStalledRequestForAPageIsDisplacedOrTimesOut(
+            int maxExchanges, Duration deadline, String sent) throws Exception {
+        try (var executor = new PageExecutor(maxExchanges, deadline);
+                var server = new PageListener(LOOPBACK, executor);
+                Socket stalled = send(server.address(), sent);
+                Socket _ = send(server.address(), sent)) {
+            assertThatThrownBy(new DataInputStream(stalled.getInputStream())::readByte)
+                    .isInstanceOfAny(EOFException.class, SocketException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET /health?full, 200, OK",
+        "HEAD /health, 200, ''",
+        "GET /healthy, 404, not found",
+        "health, 400, bad request"
+    })
+    void aProbeIsAnsweredWhileSilentConnectionsFillTheListener(
+            String request, int status, String body) throws Exception {
+        try (var executor = new PageExecutor(1, Duration.ofHours(1));
+                var server = new PageListener(LOOPBACK, executor)) {
+            server.serve("/health", () -> PageContent.text(200, "OK"));
+            try (Socket _ = send(server.address(), "");
+                    Socket probe =
+                            send(server.address(), request + " HTTP/1.1\r\nHost: a\r\n\r\n")) {
+                String[] response =
+                        new String(probe.getInputStream().readAllBytes(), UTF_8)
+                                .split("\r\n\r\n", 2);
+                assertThat(response[0]).startsWith("HTTP/1.1 " + status);
+                assertThat(response[1].strip()).isEqualTo(body);
             }
-        } finally {
-            server.stop(0);
         }
     }
 
