@@ -2,6 +2,7 @@ package dev.portolan.control.placement;
 
 import dev.portolan.control.placement.Selection.Selected;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.control.EventSink.Severity;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.ClusterReplicas;
@@ -10,6 +11,8 @@ import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.placement.Verdict;
+import dev.portolan.model.policy.PlacementPolicy;
+import dev.portolan.model.policy.Toleration;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.Revision;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * From plans to what is to be committed, with what others give up for them. All of it is under way
@@ -115,6 +119,60 @@ final class Commits {
                 new Effect.Commit(
                         commit(key, next, stored, template, leader),
                         new Effect.Tell(template, Severity.Warning, "VolumesRetained", reason)));
+    }
+
+    /**
+     * Returns the commit that evicts a set-aside workload from drained members, if there are any.
+     * The replicas get no replacement until the workload is corrected. Tolerations and pinned or
+     * protected volumes keep them in place.
+     */
+    Optional<Effect.Commit> evictFromDrained(ResourceKey key, Term leader, Instant now) {
+        List<ClusterReplicas> shares =
+                mirror.placement(key).map(found -> found.spec().clusters()).orElse(List.of());
+        if (underWay.contains(key)
+                || shares.stream().noneMatch(share -> mustLeave(share.cluster(), List.of()))) {
+            return Optional.empty();
+        }
+        Workload workload = workloads.readManifest(key).orElse(null);
+        if (workload == null || workload.request().pods() == 0) {
+            return Optional.empty();
+        }
+        StoredObject template = workloads.template(key).orElseThrow();
+        Optional<PlacementPolicy> policy =
+                mirror.matcher()
+                        .match(template.content())
+                        .filter(_ -> mirror.faultOf(key).isEmpty());
+        List<Toleration> tolerations =
+                policy.map(found -> found.spec().tolerations()).orElse(List.of());
+        List<ClusterReplicas> left =
+                shares.stream().filter(share -> !mustLeave(share.cluster(), tolerations)).toList();
+        if (left.equals(shares)
+                || policy.map(workload::isPinnedToVolumes).orElse(workload.hasPersistentData())
+                || !mirror.volumes().protecting(workload.ref()).isEmpty()) {
+            return Optional.empty();
+        }
+        String reason =
+                "evicted from drained members; the replicas are not replaced while the workload is"
+                        + " set aside";
+        Optional<StoredObject> stored = mirror.get(key);
+        PlacementWriter.Written next =
+                PlacementWriter.giveWay(
+                        stored.orElseThrow(), left, workload.hasPersistentData(), reason, now);
+        underWay.put(next.placement());
+        return Optional.of(
+                new Effect.Commit(
+                        commit(key, next, stored, template, leader),
+                        new Effect.Tell(template, Severity.Warning, "Evicted", reason)));
+    }
+
+    private boolean mustLeave(ClusterName cluster, List<Toleration> tolerations) {
+        return Stream.ofNullable(mirror.members().get(cluster))
+                .flatMap(member -> member.spec().taints().stream())
+                .filter(taint ->
+                        taint.key().equals(Taint.DRAINED)
+                                && taint.effect() == Taint.Effect.NoExecute)
+                .anyMatch(taint ->
+                        tolerations.stream().noneMatch(toleration -> toleration.tolerates(taint)));
     }
 
     private static String display(Preemption.Relief relief, Namespace reader) {

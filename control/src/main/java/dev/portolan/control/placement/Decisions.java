@@ -95,6 +95,11 @@ final class Decisions {
         return commits.stop(placement, leader, now);
     }
 
+    /** See {@link Commits#evictFromDrained}. */
+    Optional<Effect.Commit> evictFromDrained(ResourceKey placement, Term leader, Instant now) {
+        return commits.evictFromDrained(placement, leader, now);
+    }
+
     /** Returns the plan for a workload as a dry run, without changing any state. */
     Plan preview(Workload workload, PlacementPolicy policy, Instant now) {
         return surroundings.decide(decider, workload, policy, now);

@@ -16,9 +16,11 @@ import dev.portolan.model.resource.WatchEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -234,10 +236,22 @@ public final class PlacementLoop {
         if (mirror.adoptable().isIncomplete()) {
             sorted.selected().keySet().removeIf(key -> mirror.placement(key).isEmpty());
         }
+        Set<ResourceKey> awaitingPlugins = new HashSet<>(sorted.selected().keySet());
         effects.addAll(questions(sorted.selected(), now));
+        awaitingPlugins.removeAll(sorted.selected().keySet());
         List<Effect.Commit> commits = decisions.decide(sorted.selected(), leader, now);
         effects.addAll(sorted.effects());
         effects.addAll(commits);
+        for (ResourceKey key : taken) {
+            if (setAside.contains(key) && !awaitingPlugins.contains(key)) {
+                if (workloads.readManifestIfUnknown(key)) {
+                    // A workload of higher priority may already wait for this capacity.
+                    doubts.addAll(mirror.unplaced());
+                    doubts.addAll(underWay.keys());
+                }
+                decisions.evictFromDrained(key, leader, now).ifPresent(effects::add);
+            }
+        }
         if (!commits.isEmpty()) {
             doubts.addAll(decisions.waiting());
         }

@@ -74,6 +74,11 @@ final class SetAsideReports {
         }
     }
 
+    /** Returns true if the last attempt to decide on this placement failed. */
+    boolean contains(ResourceKey placement) {
+        return reported.containsKey(placement);
+    }
+
     void forget(ResourceKey placement) {
         reported.remove(placement);
     }

@@ -20,8 +20,8 @@ import java.util.Optional;
 
 /**
  * Checks a workload before it is stored. The placement loop neither moves a workload that it has
- * set aside nor updates its reservation, so a tenant could use that state to escape a drain or a
- * quota. Reads this node's state. Thread-safe.
+ * set aside nor updates its reservation, so a tenant could use that state to escape a quota. Reads
+ * this node's state. Thread-safe.
  */
 public final class WorkloadReview {
     private static final WorkloadReader MANIFEST_ONLY =

@@ -151,6 +151,45 @@ final class Workloads {
                 });
     }
 
+    /**
+     * Keeps the priority of a set-aside workload known, so that it can be preempted. Returns true
+     * if it has just become known.
+     */
+    boolean readManifestIfUnknown(ResourceKey placement) {
+        if (read.containsKey(placement) || mirror.placement(placement).isEmpty()) {
+            return false;
+        }
+        Optional<Workload> manifest = readManifest(placement);
+        manifest.ifPresent(workload -> {
+            read.put(placement, workload);
+            count(workload, 1);
+            changes.placement(placement);
+        });
+        return manifest.isPresent();
+    }
+
+    /**
+     * Reads a template without its gang and the other objects of its namespace. Returns empty only
+     * for a manifest that admission refuses.
+     */
+    Optional<Workload> readManifest(ResourceKey placement) {
+        var reader =
+                new WorkloadReader(
+                        _ -> List.of(), _ -> Optional.empty(), mirror.reader().priorityClasses());
+        try {
+            return template(placement)
+                    .map(template ->
+                            template.content()
+                                    .edit(root ->
+                                            root.withObject("/metadata/annotations")
+                                                    .remove(WorkloadSet.NAME_ANNOTATION)))
+                    .map(reader::read);
+        } catch (RuntimeException e) {
+            // The SetAside event already reports the cause.
+            return Optional.empty();
+        }
+    }
+
     /** What plug-ins have said about them. */
     Opinions opinions() {
         return opinions;

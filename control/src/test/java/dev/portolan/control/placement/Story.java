@@ -51,13 +51,14 @@ final class Story {
     private final Rehearsal rehearsal;
 
     Story(PlacementDecider decider) {
-        rehearsal =
-                new Rehearsal(
-                        decider,
-                        atNewestLevel(
-                                FederationState.empty(Limits.INITIAL.withHistoryChanges(100_000))),
-                        ClusterFixture.SINCE,
-                        told::add);
+        this(
+                decider,
+                atNewestLevel(FederationState.empty(Limits.INITIAL.withHistoryChanges(100_000))));
+    }
+
+    /** Starts a new leader on an existing state. */
+    Story(PlacementDecider decider, FederationState state) {
+        rehearsal = new Rehearsal(decider, state, ClusterFixture.SINCE, told::add);
     }
 
     private static FederationState atNewestLevel(FederationState state) {

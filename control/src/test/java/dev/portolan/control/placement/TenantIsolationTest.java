@@ -6,6 +6,9 @@ import static dev.portolan.model.fixture.PolicyFixture.aPolicy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.portolan.model.cluster.Taint;
+import dev.portolan.model.placement.PlacementDecider;
+import dev.portolan.model.placement.Plan;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -104,6 +107,77 @@ final class TenantIsolationTest {
                 .filteredOn(tell -> tell.reason().equals("SetAside"))
                 .extracting(tell -> tell.about().key().name())
                 .containsExactly("poison");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"other, 0", "portolan.dev/drained, 1"})
+    void aDrainEvictsASetAsideWorkloadUnlessItIsTolerated(String tolerated, int clustersLeft) {
+        story.apply(
+                POLICY.edit(root ->
+                        root.withObject("/spec")
+                                .putArray("tolerations")
+                                .addObject()
+                                .put("key", tolerated)
+                                .put("operator", "Exists")));
+        setAsideByServices();
+
+        story.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+
+        assertThat(story.shares("web-deployment")).hasSize(clustersLeft);
+        assertThat(story.find("web-deployment").orElseThrow().status().conditions())
+                .extracting(Condition::reason)
+                .containsExactly("SetAside");
+        assertThat(story.delete(serviceOfWeb(0)).delete(serviceOfWeb(1)).shares("web-deployment"))
+                .containsValue(3);
+    }
+
+    @Test
+    void aDrainDoesNotSeparateASetAsideWorkloadFromItsVolume() {
+        story.apply(
+                WEB.edit(root ->
+                        root.withArray("/spec/template/spec/volumes")
+                                .addObject()
+                                .put("name", "data")
+                                .putObject("persistentVolumeClaim")
+                                .put("claimName", "data")));
+        setAsideByServices();
+
+        story.with(aCluster("fra").withTaint(Taint.DRAINED, "", Taint.Effect.NoExecute));
+
+        assertSetAside("dependencies");
+    }
+
+    @Test
+    void aNewLeaderPreemptsASetAsideWorkload() {
+        setAsideByServices();
+        PlacementDecider full =
+                (fleet, request, now) ->
+                        request.yielded().isEmpty()
+                                ? new Plan(
+                                        request.workload(),
+                                        request.policy(),
+                                        fleet.basedOn(),
+                                        List.of(),
+                                        1,
+                                        0,
+                                        false,
+                                        List.of(),
+                                        List.of(),
+                                        Map.of(),
+                                        "no room")
+                                : decider.decide(fleet, request, now);
+
+        Story successor =
+                new Story(full, story.state())
+                        .apply(
+                                deployment("urgent", 1, "100m")
+                                        .edit(root ->
+                                                root.withObject("/spec/template/spec")
+                                                        .put(
+                                                                "priorityClassName",
+                                                                "system-cluster-critical")));
+
+        assertThat(successor.shares("web-deployment")).isEqualTo(Map.of("fra", 2));
     }
 
     @Test
@@ -210,6 +284,27 @@ final class TenantIsolationTest {
         assertThat(queue.nextRound()).containsExactly(previews.get(1), previews.get(3));
         assertThat(queue.nextRound()).containsExactly(previews.get(2));
         assertThat(queue.isEmpty()).isTrue();
+    }
+
+    private void setAsideByServices() {
+        story.apply(
+                IntStream.range(0, 513)
+                        .mapToObj(TenantIsolationTest::serviceOfWeb)
+                        .toArray(Document[]::new));
+        assertSetAside("dependencies");
+    }
+
+    private static Document serviceOfWeb(int index) {
+        return Document.empty()
+                .edit(root -> {
+                    root.put("apiVersion", "v1")
+                            .put("kind", "Service")
+                            .putObject("metadata")
+                            .put("namespace", "shop")
+                            .put("name", "s" + index);
+                    root.putObject("spec")
+                            .set("selector", WEB.at("spec", "template", "metadata", "labels"));
+                });
     }
 
     private void assertSetAside(String message) {
