@@ -98,7 +98,7 @@ final class MemberSession implements AutoCloseable {
                                                 + namespace
                                                 + " exceed its share of the control node's memory"
                                                 + " and are not updated; export less, or raise"
-                                                + " PORTOLAN_HEAP"));
+                                                + " the Java heap size"));
         exports = new ExportReporter(connection, clock);
         observer = new MemberObserver(connection, board, federation, options, clock, this::warn);
         refusals = new RefusalEvents(events);

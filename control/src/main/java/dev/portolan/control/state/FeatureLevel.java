@@ -13,6 +13,9 @@ package dev.portolan.control.state;
  *   <li>the watch history and the remembered results of requests are bounded by their size in
  *       memory
  * </ol>
+ *
+ * <p>The quota check evaluates CEL, so a library upgrade that changes a result or a cost limit
+ * changes the state machine. See "Upgrade" in docs/operating.md.
  */
 public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
     public static final FeatureLevel FIRST = new FeatureLevel(1);

@@ -21,7 +21,7 @@ public record NamespaceHolds(Set<Namespace> unreadable, Set<Namespace> oversized
     static final String OVERSIZED =
             "is set aside: the namespace's objects, multiplied by their clusters, exceed its share"
                     + " of the control node's memory; place fewer or smaller objects, or raise"
-                    + " PORTOLAN_HEAP";
+                    + " the Java heap size";
 
     /**
      * The leader holds a copy in the applier's and the reporter's body cache, and in the informer

@@ -158,7 +158,8 @@ public final class MemberApi {
                         MemberException.Reason.REFUSED,
                         "the list of "
                                 + resource.type()
-                                + " exceeds the member's share of memory; raise PORTOLAN_HEAP");
+                                + " exceeds the member's share of memory; raise the Java heap"
+                                + " size");
             }
             for (JsonNode item : page.body().items("items")) {
                 items.add(

@@ -137,7 +137,7 @@ final class ResponseBudget implements Interceptor {
                 releasePages(path);
                 var exceeded =
                         new IOException(
-                                "the API server's responses need more than %d MiB of memory; if the cluster is that large, raise PORTOLAN_HEAP"
+                                "the API server's responses need more than %d MiB of memory; if the cluster is that large, raise the Java heap size"
                                         .formatted(maxBytes >> 20));
                 // Throwing resets the stream, which alone would hide the reason.
                 body.done().completeExceptionally(exceeded);

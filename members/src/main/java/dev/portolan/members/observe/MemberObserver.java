@@ -184,7 +184,8 @@ public final class MemberObserver implements AutoCloseable {
                     "namespace "
                             + namespace
                             + " exceeds its share of the control node's memory, so some of its"
-                            + " objects are not observed; delete objects, or raise PORTOLAN_HEAP");
+                            + " objects are not observed; delete objects, or raise the Java heap"
+                            + " size");
         }
     }
 

@@ -24,7 +24,7 @@ record ProbeFailure(Reason reason, String detail) {
                 Contact.REFUSING,
                 "check the member's API server and etcd with `kubectl get --raw"
                         + " '/readyz?verbose'`"),
-        TooLarge(Contact.REFUSING, "delete objects in the member, or raise PORTOLAN_HEAP"),
+        TooLarge(Contact.REFUSING, "delete objects in the member, or raise the Java heap size"),
         Throttled(
                 Contact.REFUSING,
                 "lower the load on the member's API server, or give Portolan a FlowSchema of higher"

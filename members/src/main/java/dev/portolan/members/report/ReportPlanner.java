@@ -110,7 +110,7 @@ final class ReportPlanner {
                                             "metadata.namespace",
                                             "its MemberServices exceed their share of the control"
                                                 + " node's memory and cannot grow; delete Services,"
-                                                + " or raise PORTOLAN_HEAP")));
+                                                + " or raise the Java heap size")));
         }
         return writes;
     }
