@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * A store, in memory where none is given, that counts the watches on it, and refuses service when
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class StoreProbe implements ResourceStore, AutoCloseable {
     private final ResourceStore store;
     private final Runnable closer;
+    private volatile Consumer<List<Write>> beforeWrite = _ -> {};
     private final AtomicInteger watches = new AtomicInteger();
     private volatile StoreException.@Nullable Reason refusal;
 
@@ -60,6 +62,11 @@ public final class StoreProbe implements ResourceStore, AutoCloseable {
     /** From now on refuses writes and reads that need the newest state. */
     public void refuse(StoreException.Reason reason) {
         refusal = reason;
+    }
+
+    /** Runs {@code rival} before each transaction, to provoke races. */
+    public void beforeWrite(Consumer<List<Write>> rival) {
+        beforeWrite = rival;
     }
 
     public void recover() {
@@ -109,6 +116,7 @@ public final class StoreProbe implements ResourceStore, AutoCloseable {
     @Override
     public WriteOutcome write(List<Write> transaction) {
         check();
+        beforeWrite.accept(transaction);
         return store.write(transaction);
     }
 

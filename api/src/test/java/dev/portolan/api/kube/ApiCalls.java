@@ -1,15 +1,11 @@
 package dev.portolan.api.kube;
 
+import dev.portolan.api.InProcessApi;
 import dev.portolan.api.StoreProbe;
 import dev.portolan.api.SystemObjects;
-import dev.portolan.api.admission.BuiltInAdmissions;
-import dev.portolan.api.kube.discovery.SelfDescription;
 import dev.portolan.api.kube.protocol.Answer;
 import dev.portolan.api.kube.protocol.ApiRequest;
-import dev.portolan.api.kube.verb.ObjectVerbs;
-import dev.portolan.api.kube.watch.Watches;
 import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.api.schema.OpenApiDocuments;
 import dev.portolan.api.security.Identity;
 import dev.portolan.model.resource.Document;
 
@@ -36,22 +32,11 @@ final class ApiCalls {
     }
 
     ApiCalls(boolean collectsGarbage) {
-        InstantSource clock = InstantSource.fixed(NOW);
-        KindRegistry kinds = KindRegistry.federation();
-        new SystemObjects(store, clock, new Random(7)).ensureNamespaces(List.of("default"));
-        api =
-                new KubernetesApi(
-                        kinds,
-                        store,
-                        new SelfDescription(kinds, "v1.32.5", () -> OpenApiDocuments.of(kinds)),
-                        new ObjectVerbs(
-                                store,
-                                BuiltInAdmissions.inOrder(kinds),
-                                collectsGarbage,
-                                clock,
-                                new Random(8)),
-                        new Watches(store, clock),
-                        List.of());
+        api = InProcessApi.over(store, NOW, collectsGarbage);
+    }
+
+    StoreProbe store() {
+        return store;
     }
 
     /** An answer that is whole. */

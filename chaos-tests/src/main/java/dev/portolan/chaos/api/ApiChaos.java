@@ -2,10 +2,12 @@ package dev.portolan.chaos.api;
 
 import dev.portolan.chaos.control.Commit;
 import dev.portolan.chaos.fuzz.FuzzResults;
+import dev.portolan.chaos.fuzz.ResumableRunOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -41,17 +43,10 @@ public final class ApiChaos implements Callable<Integer> {
                     "How many in all, 250,000 for each seed from 1 on (default: ${DEFAULT-VALUE}).")
     private long inputs = 1_000_000;
 
-    @Option(names = "--resume", description = "Leave out seeds that the results file has.")
-    private boolean resume;
-
-    @Option(names = "--minutes", description = "Begin no seed after so long.")
-    private int minutes = 20;
+    @Mixin private ResumableRunOptions run = new ResumableRunOptions("api.tsv");
 
     @Option(names = "--replay", description = "Only run the input in this file.")
     private @Nullable Path replay;
-
-    @Option(names = "--results", description = "The file to which results are added.")
-    private Path results = Path.of("chaos-tests", "results", "api.tsv");
 
     @Option(names = "--folder", description = "For the corpus, logs and failing inputs.")
     private Path folder = Path.of("chaos-tests", "target", "chaos", "api");
@@ -66,11 +61,10 @@ public final class ApiChaos implements Callable<Integer> {
             return 0;
         }
         Files.createDirectories(folder.resolve("corpus"));
-        var file = new FuzzResults(results, "inputs", "covered edges", "seconds");
-        Set<Long> done = resume ? file.seeds() : Set.of();
+        var file = new FuzzResults(run.results(), "inputs", "covered edges", "seconds");
+        Set<Long> done = run.resumes() ? file.seeds() : Set.of();
         String commit = Commit.name();
-        long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
-        for (long seed = 1; (seed - 1) * PER_SEED < inputs && System.nanoTime() - end < 0; seed++) {
+        for (long seed = 1; (seed - 1) * PER_SEED < inputs && !run.isOutOfTime(); seed++) {
             if (!done.contains(seed) && !passes(seed, file, commit)) {
                 return 1;
             }

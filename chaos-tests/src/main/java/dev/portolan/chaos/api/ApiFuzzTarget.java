@@ -3,19 +3,14 @@ package dev.portolan.chaos.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import dev.portolan.api.SystemObjects;
-import dev.portolan.api.admission.BuiltInAdmissions;
+import dev.portolan.api.InProcessApi;
 import dev.portolan.api.kube.KubernetesApi;
-import dev.portolan.api.kube.discovery.SelfDescription;
 import dev.portolan.api.kube.protocol.Answer;
 import dev.portolan.api.kube.protocol.ApiRequest;
 import dev.portolan.api.kube.protocol.Failure;
 import dev.portolan.api.kube.protocol.Rendering;
 import dev.portolan.api.kube.verb.Bodies;
-import dev.portolan.api.kube.verb.ObjectVerbs;
-import dev.portolan.api.kube.watch.Watches;
 import dev.portolan.api.schema.KindRegistry;
-import dev.portolan.api.schema.OpenApiDocuments;
 import dev.portolan.api.schema.ServedKind;
 import dev.portolan.control.MemoryStore;
 import dev.portolan.model.resource.Namespace;
@@ -28,12 +23,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 
 /**
  * Jazzer's entry point: the real request handling over a store in memory. Every input starts from
@@ -51,22 +44,7 @@ public final class ApiFuzzTarget {
     private record Subject(ServedKind kind, ObjectNode sample, List<StoredObject> baseline) {}
 
     private ApiFuzzTarget() {
-        InstantSource clock = InstantSource.fixed(Instant.parse("2026-05-01T12:00:00Z"));
-        KindRegistry kinds = KindRegistry.federation();
-        new SystemObjects(store, clock, new Random(1)).ensureNamespaces(List.of("default"));
-        api =
-                new KubernetesApi(
-                        kinds,
-                        store,
-                        new SelfDescription(kinds, "v1.32.5", () -> OpenApiDocuments.of(kinds)),
-                        new ObjectVerbs(
-                                store,
-                                BuiltInAdmissions.inOrder(kinds),
-                                true,
-                                clock,
-                                new Random(2)),
-                        new Watches(store, clock),
-                        List.of());
+        api = InProcessApi.over(store, Instant.parse("2026-05-01T12:00:00Z"), true);
     }
 
     /** Stores the samples. Call once, before the first input. */

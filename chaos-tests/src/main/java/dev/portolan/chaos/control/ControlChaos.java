@@ -1,12 +1,14 @@
 package dev.portolan.chaos.control;
 
 import dev.portolan.chaos.disk.PreloadLibrary;
+import dev.portolan.chaos.fuzz.ResumableRunOptions;
 import dev.portolan.control.Engine;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -81,11 +83,7 @@ public final class ControlChaos implements Callable<Integer> {
             description = "What keeps the log: portolan or atomix (default: portolan).")
     private Engine engine = Engine.PORTOLAN;
 
-    @Option(names = "--resume", description = "Leave out seeds that the results file has.")
-    private boolean resume;
-
-    @Option(names = "--minutes", description = "Begin no round after so long.")
-    private int minutes = 20;
+    @Mixin private ResumableRunOptions run = new ResumableRunOptions("control.tsv");
 
     @Option(names = "--kind", description = "Only this kind: ${COMPLETION-CANDIDATES}.")
     private @Nullable Kind kind;
@@ -102,9 +100,6 @@ public final class ControlChaos implements Callable<Integer> {
             names = "--namespaces",
             description = "Nodes in network namespaces, where cuts drop packets; needs root.")
     private boolean namespaces;
-
-    @Option(names = "--results", description = "Where results are added.")
-    private Path results = Path.of("chaos-tests", "results", "control.tsv");
 
     @Option(names = "--source", description = "The source of the library that is preloaded.")
     private Path source = Path.of("chaos-tests", "src", "main", "c", "powercut.c");
@@ -126,10 +121,9 @@ public final class ControlChaos implements Callable<Integer> {
         if (library.isEmpty()) {
             out.println("no gcc here: rounds that need disks with faults are left out");
         }
-        ResultsFile file = new ResultsFile(results);
-        Set<Long> done = resume ? file.seeds(engine) : Set.of();
+        ResultsFile file = new ResultsFile(run.results());
+        Set<Long> done = run.resumes() ? file.seeds(engine) : Set.of();
         String commit = Commit.name();
-        long end = System.nanoTime() + minutes * 60_000_000_000L;
         List<Future<Boolean>> rounds = new ArrayList<>();
         try (ExecutorService threads = Executors.newFixedThreadPool(parallel)) {
             for (long number : numbers()) {
@@ -142,7 +136,7 @@ public final class ControlChaos implements Callable<Integer> {
                 }
                 rounds.add(
                         threads.submit(() -> {
-                            if (System.nanoTime() - end > 0) {
+                            if (run.isOutOfTime()) {
                                 return true;
                             }
                             RoundResult result = run(what, number, library);

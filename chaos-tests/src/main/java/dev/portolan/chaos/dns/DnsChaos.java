@@ -2,10 +2,12 @@ package dev.portolan.chaos.dns;
 
 import dev.portolan.chaos.control.Commit;
 import dev.portolan.chaos.fuzz.FuzzResults;
+import dev.portolan.chaos.fuzz.ResumableRunOptions;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -38,17 +40,10 @@ public final class DnsChaos implements Callable<Integer> {
                     "How many in all, 100,000 for each seed from 1 on (default: ${DEFAULT-VALUE}).")
     private long packets = 1_000_000;
 
-    @Option(names = "--resume", description = "Leave out seeds that the results file has.")
-    private boolean resume;
-
-    @Option(names = "--minutes", description = "Begin no seed after so long.")
-    private int minutes = 20;
+    @Mixin private ResumableRunOptions run = new ResumableRunOptions("dns.tsv");
 
     @Option(names = "--seed", description = "Only this seed.")
     private @Nullable Long seed;
-
-    @Option(names = "--results", description = "Where results are added.")
-    private Path results = Path.of("chaos-tests", "results", "dns.tsv");
 
     @Option(names = "--folder", description = "For the server's zones and keys.")
     private Path folder = Path.of("chaos-tests", "target", "chaos", "dns");
@@ -59,14 +54,13 @@ public final class DnsChaos implements Callable<Integer> {
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
         Files.createDirectories(folder);
-        var file = new FuzzResults(results, "packets", "replies", "heap MiB", "seconds");
-        Set<Long> done = resume ? file.seeds() : Set.of();
+        var file = new FuzzResults(run.results(), "packets", "replies", "heap MiB", "seconds");
+        Set<Long> done = run.resumes() ? file.seeds() : Set.of();
         String commit = Commit.name();
-        long end = System.nanoTime() + minutes * 60_000_000_000L;
         int broken = 0;
         try (FuzzedServer server = FuzzedServer.start(folder)) {
             for (long number : numbers()) {
-                if (done.contains(number) || System.nanoTime() - end > 0) {
+                if (done.contains(number) || run.isOutOfTime()) {
                     continue;
                 }
                 long start = System.nanoTime();

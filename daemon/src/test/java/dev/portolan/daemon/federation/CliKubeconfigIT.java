@@ -72,21 +72,8 @@ class CliKubeconfigIT {
                 Files.writeString(
                         folder.resolve("named.pem"),
                         named.certificatePem() + named.privateKeyPem());
-        node =
-                ConfiguredNode.start(
-                                ConfiguredNode.configure(
-                                        folder,
-                                        """
-                                        tls: {certificate: "%1$s", key: "%1$s"}
-                                        oidc: {issuerUrl: "%2$s", caFile: "%3$s", clientId: portolan, usernameClaim: email, usernamePrefix: "o:"}
-                                        """
-                                                .formatted(both, issuer.url(), issuer.caFile)
-                                                .indent(2)),
-                                vertx,
-                                InstantSource.system(),
-                                LIFECYCLE)
-                        .node();
-        writeCredentials();
+        String tls = "  tls: {certificate: '%1$s', key: '%1$s'}".formatted(both);
+node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls, vertx, LIFECYCLE).node();writeCredentials();
         variables =
                 Map.of(
                         "$OWN",

@@ -9,6 +9,7 @@ import dev.portolan.config.ConfigSources;
 import dev.portolan.daemon.Lifecycle;
 import dev.portolan.daemon.Portolan;
 import dev.portolan.daemon.PortolanNode;
+import dev.portolan.daemon.client.GrpcCaller;
 
 import io.vertx.core.Vertx;
 
@@ -75,6 +76,30 @@ record ConfiguredNode(PortolanNode node, Path folder) {
                         new Kubeconfig.Token(ADMIN_TOKEN))
                 .write(started.kubeconfig());
         return started;
+    }
+
+    /**
+     * Starts a node that trusts an issuer. {@code oidc} continues {@code api.oidc}, and {@code
+     * more} the section {@code api}.
+     */
+    static ConfiguredNode startWithOidc(
+            Path folder,
+            TestIssuer issuer,
+            String oidc,
+            String more,
+            Vertx vertx,
+            Lifecycle lifecycle)
+            throws IOException {
+        String settings =
+                "  oidc: {issuerUrl: '%s', caFile: '%s', clientId: portolan, usernameClaim: email, %s}\n"
+                        .formatted(issuer.url(), issuer.caFile, oidc);
+        return start(configure(folder, settings + more), vertx, InstantSource.system(), lifecycle);
+    }
+
+    GrpcCaller grpcCaller() {
+        return new GrpcCaller(
+                dev.portolan.daemon.client.Kubeconfig.find(kubeconfig().toString(), Map.of()),
+                node.grpc().port());
     }
 
     Path kubeconfig() {

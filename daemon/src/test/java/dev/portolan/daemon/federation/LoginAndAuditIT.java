@@ -1,12 +1,13 @@
 package dev.portolan.daemon.federation;
 
+import static dev.portolan.daemon.federation.AuditEvents.comparable;
+import static dev.portolan.daemon.federation.AuditEvents.read;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.RSASSASigner;
@@ -18,8 +19,6 @@ import dev.portolan.api.grpc.v1.PlaceBatchRequest;
 import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
 import dev.portolan.api.grpc.v1.ReplicaServiceGrpcClient;
 import dev.portolan.daemon.Lifecycle;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
@@ -36,18 +35,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * OIDC login and the audit log. With {@code -Dportolan.peer=true} the same cases run against a real
@@ -66,8 +61,7 @@ class LoginAndAuditIT {
     @TempDir private static Path folder;
     private static TestIssuer issuer;
     private static ConfiguredNode node;
-    private static HttpClient http;
-    private static URI server;
+    private static BearerTokenClient api;
     private static Path log;
 
     @BeforeAll
@@ -77,35 +71,19 @@ class LoginAndAuditIT {
         log = folder.resolve("audit.log");
         Kubeconfig access =
                 Kubeconfig.find((PEER ? startPeer() : startNode(vertx)).toString(), Map.of());
-        server = access.server();
-        http =
-                LIFECYCLE.add(
-                        "http",
-                        HttpClient.newBuilder()
-                                .sslContext(
-                                        ControlClient.trusting(access.authority().orElseThrow()))
-                                .build());
+        api = BearerTokenClient.open(access, LIFECYCLE);
         await().atMost(SOON)
                 .ignoreExceptions()
                 .until(() ->
-                        send(ADMIN, "GET", "/readyz", "").statusCode() == 200
-                                && whoAmI(issuer.token("")).equals("ann"));
+                        api.send(ADMIN, "GET", "/readyz", "").statusCode() == 200
+                                && api.whoAmI(issuer.token("")).equals("ann"));
     }
 
     private static Path startNode(Vertx vertx) throws IOException {
-        node =
-                ConfiguredNode.start(
-                        ConfiguredNode.configure(
-                                folder.resolve("node"),
-                                """
-                                  oidc: {issuerUrl: "%s", caFile: "%s", clientId: portolan, usernameClaim: email,
-                                    groupsClaim: groups, requiredClaims: [tenant=ours]}
-                                audit: {path: "%s", policyFile: "%s"}
-                                """
-                                        .formatted(issuer.url(), issuer.caFile, log, POLICY)),
-                        vertx,
-                        InstantSource.system(),
-                        LIFECYCLE);
+        String oidc = "groupsClaim: groups, requiredClaims: [tenant=ours]";
+        String audit = "audit: {path: '%s', policyFile: '%s'}".formatted(log, POLICY);
+        Path home = folder.resolve("node");
+        node = ConfiguredNode.startWithOidc(home, issuer, oidc, audit, vertx, LIFECYCLE);
         return node.kubeconfig();
     }
 
@@ -157,7 +135,7 @@ class LoginAndAuditIT {
                     'tenant': null                   | 401
                     """)
     void judgesClaimsAsKubernetesDoes(String claims, String expected) throws Exception {
-        assertThat(whoAmI(issuer.token(claims))).isEqualTo(expected);
+        assertThat(api.whoAmI(issuer.token(claims))).isEqualTo(expected);
     }
 
     @Test
@@ -179,15 +157,16 @@ class LoginAndAuditIT {
                                 + "."
                                 + own[2],
                         Base64URL.encode("null") + ".e30.AA")) {
-            assertThat(whoAmI(forged)).isEqualTo("401");
+            assertThat(api.whoAmI(forged)).isEqualTo("401");
         }
     }
 
     @Test
     void refusesSystemIdentities() throws Exception {
         assumeFalse(PEER, "kube-apiserver accepts them");
-        assertThat(whoAmI(issuer.token("'groups': ['system:masters']"))).isEqualTo("401");
-        assertThat(whoAmI(issuer.token("'email': 'system:serviceaccount:a:b'"))).isEqualTo("401");
+        assertThat(api.whoAmI(issuer.token("'groups': ['system:masters']"))).isEqualTo("401");
+        assertThat(api.whoAmI(issuer.token("'email': 'system:serviceaccount:a:b'")))
+                .isEqualTo("401");
     }
 
     @Test
@@ -196,10 +175,10 @@ class LoginAndAuditIT {
         issuer.rotateKey();
         int fetches = issuer.keyFetches.get();
 
-        assertThat(whoAmI(issuer.token("'email': 'one'"))).isEqualTo("one");
-        assertThat(whoAmI(issuer.token("'email': 'two'"))).isEqualTo("two");
+        assertThat(api.whoAmI(issuer.token("'email': 'one'"))).isEqualTo("one");
+        assertThat(api.whoAmI(issuer.token("'email': 'two'"))).isEqualTo("two");
         assertThat(issuer.keyFetches).hasValue(fetches + 1);
-        assertThat(whoAmI(old)).isEqualTo("401");
+        assertThat(api.whoAmI(old)).isEqualTo("401");
     }
 
     @Test
@@ -209,21 +188,21 @@ class LoginAndAuditIT {
                         + " 'v'}}";
         List<HttpResponse<String>> responses =
                 List.of(
-                        send(ADMIN, "GET", "/healthz", ""),
-                        send(ADMIN, "GET", MAPS + "/ignored", ""),
-                        send(ADMIN, "POST", MAPS, map),
-                        send(ADMIN, "POST", MAPS, map),
-                        send(ADMIN, "PATCH", MAPS + "/a", "{'data': {'k': 'w'}}"),
-                        send(ADMIN, "PUT", MAPS + "/a", map),
-                        send(ADMIN, "GET", MAPS + "?fieldSelector=metadata.name%3Da", ""),
-                        send(ADMIN, "GET", MAPS + "?watch=true&timeoutSeconds=1", ""),
-                        send(ADMIN, "GET", "/api/v1/namespaces/default", ""),
-                        send(
+                        api.send(ADMIN, "GET", "/healthz", ""),
+                        api.send(ADMIN, "GET", MAPS + "/ignored", ""),
+                        api.send(ADMIN, "POST", MAPS, map),
+                        api.send(ADMIN, "POST", MAPS, map),
+                        api.send(ADMIN, "PATCH", MAPS + "/a", "{'data': {'k': 'w'}}"),
+                        api.send(ADMIN, "PUT", MAPS + "/a", map),
+                        api.send(ADMIN, "GET", MAPS + "?fieldSelector=metadata.name%3Da", ""),
+                        api.send(ADMIN, "GET", MAPS + "?watch=true&timeoutSeconds=1", ""),
+                        api.send(ADMIN, "GET", "/api/v1/namespaces/default", ""),
+                        api.send(
                                 ADMIN,
                                 "GET",
                                 "/apis/apps/v1/namespaces/default/deployments/web/scale",
                                 ""),
-                        send(
+                        api.send(
                                 ADMIN,
                                 "GET",
                                 MAPS,
@@ -232,21 +211,21 @@ class LoginAndAuditIT {
                                 "bob",
                                 "Impersonate-Group",
                                 "dev"),
-                        send(issuer.token(""), "GET", "/api/v1/secrets", ""),
-                        send("guessed", "GET", MAPS, ""),
-                        send(ADMIN, "DELETE", MAPS + "/a", ""),
-                        send(ADMIN, "DELETE", MAPS, ""),
-                        send(ADMIN, "GET", "/version", ""));
+                        api.send(issuer.token(""), "GET", "/api/v1/secrets", ""),
+                        api.send("guessed", "GET", MAPS, ""),
+                        api.send(ADMIN, "DELETE", MAPS + "/a", ""),
+                        api.send(ADMIN, "DELETE", MAPS, ""),
+                        api.send(ADMIN, "GET", "/version", ""));
         Path expected = POLICY.resolveSibling("kube-apiserver.jsonl");
         if (PEER) {
             await().atMost(SOON)
-                    .until(() -> !comparableEvents(List.of(responses.getLast())).isEmpty());
+                    .until(() -> !comparable(log, List.of(responses.getLast())).isEmpty());
             Files.write(
-                    expected, comparableEvents(responses).stream().map(Document::toJson).toList());
+                    expected, comparable(log, responses).stream().map(Document::toJson).toList());
         }
 
         await().untilAsserted(() ->
-                assertThat(comparableEvents(responses)).containsExactlyElementsOf(read(expected)));
+                assertThat(comparable(log, responses)).containsExactlyElementsOf(read(expected)));
     }
 
     @Test
@@ -257,19 +236,19 @@ class LoginAndAuditIT {
                         + " %s}}";
         var responses =
                 List.of(
-                        send(
+                        api.send(
                                 ADMIN,
                                 "POST",
                                 "/api/v1/namespaces/default/%73ecrets",
                                 secret.formatted("'aHVudGVy'")),
-                        send(
+                        api.send(
                                 ADMIN,
                                 "POST",
                                 "/api/v1/namespaces/default/secrets",
                                 secret.formatted("aHVudGVy")));
 
         assertThat(responses).extracting(HttpResponse::statusCode).containsExactly(201, 400);
-        await().atMost(SOON).until(() -> comparableEvents(responses).size() == 4);
+        await().atMost(SOON).until(() -> comparable(log, responses).size() == 4);
         assertThat(Files.readString(log)).doesNotContain("aHVudGVy", ADMIN);
         assertThat(
                         node.node()
@@ -332,10 +311,7 @@ class LoginAndAuditIT {
                 FollowRequest.newBuilder()
                         .addTypes(ObjectType.newBuilder().setPlural("secrets"))
                         .build();
-        try (var caller =
-                new GrpcCaller(
-                        Kubeconfig.find(node.kubeconfig().toString(), Map.of()),
-                        node.node().grpc().port())) {
+        try (var caller = node.grpcCaller()) {
             assertThatThrownBy(() ->
                             caller.stream(
                                     ReplicaServiceGrpcClient.Follow,
@@ -347,11 +323,11 @@ class LoginAndAuditIT {
         }
         try (var stranger =
                 HttpClient.newBuilder()
-                        .sslContext(http.sslContext())
+                        .sslContext(api.http().sslContext())
                         .version(HttpClient.Version.HTTP_1_1)
                         .build()) {
             stranger.send(
-                    HttpRequest.newBuilder(server.resolve("/portolan/v1/agents/x")).build(),
+                    HttpRequest.newBuilder(api.server().resolve("/portolan/v1/agents/x")).build(),
                     HttpResponse.BodyHandlers.discarding());
         }
 
@@ -375,17 +351,14 @@ class LoginAndAuditIT {
                         .addManifests(
                                 "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: unplaced}")
                         .build();
-        try (var caller =
-                new GrpcCaller(
-                        Kubeconfig.find(node.kubeconfig().toString(), Map.of()),
-                        node.node().grpc().port())) {
+        try (var caller = node.grpcCaller()) {
             assertThatThrownBy(() -> caller.call(PlacementServiceGrpcClient.PlaceBatch, batch))
                     .hasMessageContaining("no policy selects");
         }
 
         await().untilAsserted(() ->
                 assertThat(read(log))
-                        .extracting(LoginAndAuditIT::summary)
+                        .extracting(AuditEvents::summary)
                         .contains("admin patch serviceaccounts/unplaced 201"));
     }
 
@@ -395,115 +368,27 @@ class LoginAndAuditIT {
         String maps = MAPS.replace("default", "portolan-system");
         var responses =
                 List.of(
-                        send(
+                        api.send(
                                 ADMIN,
                                 "POST",
                                 maps + "?includeObject=None",
                                 "{'metadata': {'name': 'table'}}",
                                 "Accept",
                                 "application/json;as=Table;v=v1;g=meta.k8s.io"),
-                        send(
+                        api.send(
                                 ADMIN,
                                 "GET",
                                 maps + "?WATCH=1&FIELDSELECTOR=metadata.name=ignored",
                                 ""),
-                        send(ADMIN, "GET", maps + "?fieldSelector=metadata.name=x!=y", ""));
+                        api.send(ADMIN, "GET", maps + "?fieldSelector=metadata.name=x!=y", ""));
 
         assertThat(Document.parse(responses.getLast().body()).items("items")).isEmpty();
         await().untilAsserted(() ->
-                assertThat(comparableEvents(responses))
-                        .extracting(LoginAndAuditIT::summary)
+                assertThat(comparable(log, responses))
+                        .extracting(AuditEvents::summary)
                         .containsExactly(
                                 "admin create configmaps/table 201",
                                 "admin list configmaps/ 200",
                                 "admin list configmaps/x!=y 200"));
-    }
-
-    private static String summary(Document event) {
-        return "%s %s %s/%s %s"
-                .formatted(
-                        event.text("user", "username"),
-                        event.text("verb"),
-                        event.text("objectRef", "resource"),
-                        event.text("objectRef", "name"),
-                        event.text("responseStatus", "code"));
-    }
-
-    private static List<Document> comparableEvents(List<HttpResponse<String>> responses)
-            throws IOException {
-        List<Document> events = read(log);
-        return responses.stream()
-                .flatMap(response -> response.headers().allValues("Audit-Id").stream())
-                .flatMap(id -> events.stream().filter(event -> event.text("auditID").equals(id)))
-                .map(event -> event.edit(LoginAndAuditIT::normalize))
-                .toList();
-    }
-
-    /**
-     * Masks values that differ between runs, and removes the fields that Portolan does not write.
-     */
-    private static void normalize(ObjectNode event) {
-        for (String field : List.of("auditID", "requestReceivedTimestamp", "stageTimestamp")) {
-            event.put(field, event.path(field).asText().replaceAll("[0-9a-f]", "0"));
-        }
-        Map.of(
-                        "user",
-                        List.of("username", "groups"),
-                        "annotations",
-                        List.of("authorization.k8s.io/decision"),
-                        "responseStatus",
-                        List.of("metadata", "code", "reason"),
-                        "requestObject",
-                        List.of("kind", "data"),
-                        "responseObject",
-                        List.of("kind", "data"))
-                .forEach((field, kept) -> {
-                    if (event.get(field) instanceof ObjectNode part
-                            && part.retain(kept).isEmpty()) {
-                        event.remove(field);
-                    }
-                });
-    }
-
-    private static List<Document> read(Path file) throws IOException {
-        String text = Files.readString(file);
-        return text.substring(0, text.lastIndexOf('\n') + 1).lines().map(Document::parse).toList();
-    }
-
-    private static String whoAmI(String token) throws Exception {
-        var response =
-                send(
-                        token,
-                        "POST",
-                        "/apis/authentication.k8s.io/v1/selfsubjectreviews",
-                        "{'apiVersion': 'authentication.k8s.io/v1', 'kind': 'SelfSubjectReview'}");
-        if (response.statusCode() >= 400) {
-            return String.valueOf(response.statusCode());
-        }
-        JsonNode user = Document.parse(response.body()).at("status", "userInfo");
-        return Stream.concat(Stream.of(user.get("username")), user.get("groups").valueStream())
-                .map(JsonNode::asText)
-                .filter(name -> !name.equals("system:authenticated"))
-                .collect(Collectors.joining(" "));
-    }
-
-    private static HttpResponse<String> send(
-            String token, String method, String path, String body, String... headers)
-            throws Exception {
-        var request =
-                HttpRequest.newBuilder(server.resolve(path))
-                        .method(
-                                method,
-                                HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-                        .header("Authorization", "Bearer " + token)
-                        .header("User-Agent", "test")
-                        .header(
-                                "Content-Type",
-                                method.equals("PATCH")
-                                        ? "application/merge-patch+json"
-                                        : "application/json");
-        return http.send(
-                (headers.length == 0 ? request : request.headers(headers)).build(),
-                HttpResponse.BodyHandlers.ofString());
     }
 }

@@ -1,0 +1,42 @@
+package dev.portolan.api;
+
+import dev.portolan.api.admission.BuiltInAdmissions;
+import dev.portolan.api.kube.KubernetesApi;
+import dev.portolan.api.kube.discovery.SelfDescription;
+import dev.portolan.api.kube.verb.ObjectVerbs;
+import dev.portolan.api.kube.watch.Watches;
+import dev.portolan.api.schema.KindRegistry;
+import dev.portolan.api.schema.OpenApiDocuments;
+import dev.portolan.model.resource.ResourceStore;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Random;
+
+/** Builds the federation's request handling without a network, for tests and the fuzzer. */
+public final class InProcessApi {
+    private InProcessApi() {}
+
+    /**
+     * Creates the namespace {@code default} in the store, and returns a deterministic API whose
+     * clock stands at {@code now}.
+     */
+    public static KubernetesApi over(ResourceStore store, Instant now, boolean collectsGarbage) {
+        InstantSource clock = InstantSource.fixed(now);
+        KindRegistry kinds = KindRegistry.federation();
+        new SystemObjects(store, clock, new Random(7)).ensureNamespaces(List.of("default"));
+        return new KubernetesApi(
+                kinds,
+                store,
+                new SelfDescription(kinds, "v1.32.5", () -> OpenApiDocuments.of(kinds)),
+                new ObjectVerbs(
+                        store,
+                        BuiltInAdmissions.inOrder(kinds),
+                        collectsGarbage,
+                        clock,
+                        new Random(8)),
+                new Watches(store, clock),
+                List.of());
+    }
+}
