@@ -8,7 +8,7 @@ import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.CertificateFiles;
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.api.security.Pem;
+import dev.portolan.model.net.Pem;
 
 import io.vertx.core.Vertx;
 

@@ -1,5 +1,7 @@
 package dev.portolan.config;
 
+import dev.portolan.model.net.HostPort;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

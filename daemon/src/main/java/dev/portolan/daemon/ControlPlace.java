@@ -1,9 +1,9 @@
 package dev.portolan.daemon;
 
-import dev.portolan.config.HostPort;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
+import dev.portolan.model.net.HostPort;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -25,6 +25,7 @@ import dev.portolan.daemon.command.WhatIfCommand;
 import dev.portolan.dns.socket.UdpSocket;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberException;
+import dev.portolan.model.net.PemException;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -114,6 +115,7 @@ public final class Portolan {
                     || exception instanceof BackupException
                     || exception instanceof EncryptionException
                     || exception instanceof CertificateAuthorityException
+                    || exception instanceof PemException
                     || exception instanceof MemberException) {
                 command.getErr().println("error: " + exception.getMessage());
                 return 1;

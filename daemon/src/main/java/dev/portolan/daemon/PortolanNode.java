@@ -15,7 +15,6 @@ import dev.portolan.api.kube.verb.ObjectVerbs;
 import dev.portolan.api.schema.KindRegistry;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.config.HostPort;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.control.ControlNode;
 import dev.portolan.control.ControlOptions;
@@ -377,15 +376,7 @@ public final class PortolanNode implements AutoCloseable {
     }
 
     private static Corefile builtIn(PortolanConfig.Dns dns) {
-        return new BuiltInCorefile(
-                        address(dns.listen()),
-                        address(dns.health()),
-                        address(dns.ready()),
-                        address(dns.metrics()))
+        return new BuiltInCorefile(dns.listen(), dns.health(), dns.ready(), dns.metrics())
                 .corefile(dns.globalZones());
-    }
-
-    private static dev.portolan.dns.corefile.HostPort address(HostPort address) {
-        return new dev.portolan.dns.corefile.HostPort(address.host(), address.port());
     }
 }

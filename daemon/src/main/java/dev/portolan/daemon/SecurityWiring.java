@@ -9,10 +9,10 @@ import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.CertificateFiles;
 import dev.portolan.api.security.OidcOptions;
 import dev.portolan.api.security.OidcTokens;
-import dev.portolan.config.HostPort;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.SecurityConfig;
 import dev.portolan.daemon.client.ClientException;
+import dev.portolan.model.net.HostPort;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;

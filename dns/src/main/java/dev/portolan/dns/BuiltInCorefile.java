@@ -1,7 +1,7 @@
 package dev.portolan.dns;
 
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.corefile.HostPort;
+import dev.portolan.model.net.HostPort;
 
 import java.util.List;
 import java.util.stream.Collectors;
@@ -37,7 +37,7 @@ public record BuiltInCorefile(HostPort listen, HostPort health, HostPort ready, 
                                 listen.port(),
                                 listen.port(),
                                 listen.port(),
-                                listen.address(),
+                                listen.host(),
                                 health,
                                 ready,
                                 metrics);
@@ -55,6 +55,6 @@ public record BuiltInCorefile(HostPort listen, HostPort health, HostPort ready, 
             globalname
         }
         """
-                .formatted(zone, listen.port(), listen.address(), metrics);
+                .formatted(zone, listen.port(), listen.host(), metrics);
     }
 }

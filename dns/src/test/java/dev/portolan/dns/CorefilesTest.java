@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.portolan.dns.conformance.Cases;
 import dev.portolan.dns.corefile.Corefile;
 import dev.portolan.dns.corefile.CorefileException;
-import dev.portolan.dns.corefile.HostPort;
 import dev.portolan.dns.corefile.Problem;
+import dev.portolan.model.net.HostPort;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;

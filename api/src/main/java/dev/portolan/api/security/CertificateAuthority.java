@@ -1,6 +1,7 @@
 package dev.portolan.api.security;
 
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.net.Pem;
 
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -123,7 +124,10 @@ public final class CertificateAuthority {
         }
         if (hasCertificate) {
             return new CertificateAuthority(
-                    Pem.readCertificate(certificateFile), Pem.readPrivateKey(keyFile), clock);
+                    Pem.certificates(certificateFile.toString(), PrivateFiles.read(certificateFile))
+                            .getFirst(),
+                    Pem.privateKey(keyFile.toString(), PrivateFiles.read(keyFile)),
+                    clock);
         }
         CertificateAuthority made = inMemory(name, clock);
         PrivateFiles.write(keyFile, Pem.of(made.key));

@@ -1,5 +1,7 @@
 package dev.portolan.api.security;
 
+import dev.portolan.model.net.TlsIdentity;
+
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,11 +62,11 @@ public final class CertificateFiles {
     }
 
     private IssuedCertificate read() {
-        return new IssuedCertificate(Pem.read(certificate), Pem.read(key));
+        return new IssuedCertificate(PrivateFiles.read(certificate), PrivateFiles.read(key));
     }
 
     private Loaded parse(IssuedCertificate pem) {
-        TlsIdentity identity = TlsIdentity.parse(certificate + " with " + key, pem);
+        TlsIdentity identity = pem.parse(certificate + " with " + key);
         try {
             Set<String> names =
                     Stream.ofNullable(identity.leaf().getSubjectAlternativeNames())

@@ -2,6 +2,7 @@ package dev.portolan.api.security;
 
 import com.nimbusds.jose.jwk.JWKSet;
 
+import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 
 import org.slf4j.Logger;
@@ -49,8 +50,8 @@ final class OidcKeyLoop implements AutoCloseable {
                         .connectTimeout(FETCH_TIMEOUT)
                         .followRedirects(HttpClient.Redirect.NORMAL);
         options.caFile()
-                .ifPresent(
-                        file -> builder.sslContext(Pem.trusting(file.toString(), Pem.read(file))));
+                .ifPresent(file ->
+                        builder.sslContext(Pem.trusting(file.toString(), PrivateFiles.read(file))));
         http = builder.build();
         thread.start();
     }

@@ -45,4 +45,12 @@ public final class PrivateFiles {
             throw new CertificateAuthorityException(file + ": cannot be written", e);
         }
     }
+
+    static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new CertificateAuthorityException(file + ": cannot be read: " + e, e);
+        }
+    }
 }

@@ -1,5 +1,7 @@
 package dev.portolan.api.security;
 
+import dev.portolan.model.net.TlsIdentity;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -54,6 +56,6 @@ public final class ServingCertificates {
     }
 
     private TlsIdentity issue() {
-        return TlsIdentity.parse("the self-issued certificate", authority.issueServer(names));
+        return authority.issueServer(names).parse("the self-issued certificate");
     }
 }

@@ -1,5 +1,7 @@
 package dev.portolan.api.security;
 
+import dev.portolan.model.net.TlsIdentity;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.Socket;

@@ -10,6 +10,7 @@ import dev.portolan.benchmarks.Area;
 import dev.portolan.benchmarks.Load;
 import dev.portolan.benchmarks.Row;
 import dev.portolan.control.MemoryStore;
+import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -18,16 +19,12 @@ import dev.portolan.model.resource.Write;
 
 import io.vertx.core.Vertx;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -35,9 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** {@code portolan bench api}: HTTPS on loopback, the store in memory, JDK's own client. */
 public final class ApiArea implements Area {
@@ -81,7 +75,8 @@ public final class ApiArea implements Area {
                                 RandomGenerator.getDefault());
                 HttpClient client =
                         HttpClient.newBuilder()
-                                .sslContext(trusting(authority))
+                                .sslContext(
+                                        Pem.trusting("the authority", authority.certificatePem()))
                                 .connectTimeout(DEADLINE)
                                 .build()) {
             String all = server.url() + "/api/v1/namespaces/bench/configmaps";
@@ -200,25 +195,5 @@ public final class ApiArea implements Area {
                                             .formatted(i, "x".repeat(256)))));
         }
         return store;
-    }
-
-    private static SSLContext trusting(CertificateAuthority authority)
-            throws GeneralSecurityException, IOException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        trusted.setCertificateEntry(
-                "authority",
-                CertificateFactory.getInstance("X.509")
-                        .generateCertificate(
-                                new ByteArrayInputStream(
-                                        authority
-                                                .certificatePem()
-                                                .getBytes(StandardCharsets.US_ASCII))));
-        TrustManagerFactory managers =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        managers.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, managers.getTrustManagers(), null);
-        return context;
     }
 }

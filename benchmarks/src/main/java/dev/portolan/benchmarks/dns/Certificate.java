@@ -1,16 +1,13 @@
 package dev.portolan.benchmarks.dns;
 
+import dev.portolan.model.net.Pem;
+
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * One certificate for all name servers, with a key on the curve P-256: {@code cert.pem} and {@code
@@ -50,18 +47,6 @@ record Certificate(Path certificate, Path key) {
 
     /** For clients that trust it alone. */
     SSLContext clients() throws IOException {
-        try (InputStream pem = Files.newInputStream(certificate)) {
-            KeyStore trusted = KeyStore.getInstance("PKCS12");
-            trusted.load(null, null);
-            trusted.setCertificateEntry(
-                    "server", CertificateFactory.getInstance("X.509").generateCertificate(pem));
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(trusted);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IOException("the certificate of this run cannot be used", e);
-        }
+        return Pem.trusting(certificate.toString(), Files.readString(certificate));
     }
 }

@@ -1,10 +1,10 @@
 package dev.portolan.benchmarks.members;
 
 import dev.portolan.benchmarks.Patience;
-import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.members.agent.AgentPace;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.ResourceType;
@@ -130,7 +130,7 @@ final class SimulatedMembers implements AutoCloseable {
     /** A server builds its TLS context on first use. Hundreds at once would time out the probes. */
     private static void warmUp(SimulatedCluster member) {
         URI api = URI.create(member.apiUrl());
-        var sockets = ControlClient.trusting(member.caCertificate()).getSocketFactory();
+        var sockets = Pem.trusting("the authority", member.caCertificate()).getSocketFactory();
         try (var socket = (SSLSocket) sockets.createSocket(api.getHost(), api.getPort())) {
             socket.setSoTimeout((int) Duration.ofMinutes(1).toMillis());
             socket.startHandshake();

@@ -2,9 +2,9 @@ package dev.portolan.chaos.tenants;
 
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.chaos.control.Ports;
-import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
 import dev.portolan.simulator.FleetPlan;
@@ -66,7 +66,7 @@ final class SharedFederation implements AutoCloseable {
     SharedFederation(Path folder) throws IOException {
         this.folder = folder;
         var _ = CertificateAuthority.in(folder.resolve("pki"), "portolan", InstantSource.system());
-        tls = ControlClient.trusting(Files.readString(folder.resolve("pki/ca.crt")));
+        tls = Pem.trusting("the authority", Files.readString(folder.resolve("pki/ca.crt")));
         for (String user : List.of(ADMINISTRATOR, ATTACKER, ACCOMPLICE, VICTIM)) {
             String token = UUID.randomUUID().toString();
             Files.writeString(folder.resolve(user + ".token"), token);

@@ -39,8 +39,7 @@ class NodeCredentialsTest {
         Files.writeString(folder.resolve("node.key"), "-----BEGIN EC PRIVATE KEY-----");
         assertThatThrownBy(source::current)
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("node.key: holds no PEM key in PKCS#8")
-                .hasMessageContaining("openssl pkcs8 -topk8 -nocrypt");
+                .hasMessageContaining("node.key: is not a readable PEM key");
         Files.writeString(folder.resolve("node.crt"), "");
         assertThatThrownBy(source::current)
                 .isInstanceOf(IOException.class)

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.client;
 
-import dev.portolan.api.security.Pem;
+import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
@@ -131,8 +131,4 @@ public final class ControlClient implements AutoCloseable {
         }
     }
 
-    /** Returns a context that trusts only this certificate authority, PEM. */
-    public static SSLContext trusting(String caPem) {
-        return Pem.trusting("the certificate authority", caPem);
     }
-}

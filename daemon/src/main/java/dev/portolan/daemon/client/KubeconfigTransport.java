@@ -1,7 +1,7 @@
 package dev.portolan.daemon.client;
 
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.api.security.TlsIdentity;
+import dev.portolan.model.net.TlsIdentity;
 import dev.portolan.api.security.TlsKeySelector;
 
 import io.vertx.core.Context;
@@ -155,7 +155,7 @@ final class KubeconfigTransport implements HttpClient {
                             options.setTrustOptions(
                                     new PemTrustOptions().addCertValue(Buffer.buffer(pem))));
             clientCertificate
-                    .map(pem -> TlsIdentity.parse(kubeconfig.user().toString(), pem))
+                    .map(pem -> pem.parse(kubeconfig.user().toString()))
                     .ifPresent(identity ->
                             options.setKeyCertOptions(
                                     KeyCertOptions.wrap(new TlsKeySelector(_ -> identity))));

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.api.security.Pem;
+import dev.portolan.model.net.Pem;
 
 import io.fabric8.kubernetes.client.Config;
 import io.vertx.core.MultiMap;

@@ -6,10 +6,10 @@ import dev.portolan.api.grpc.v1.ListNodesResponse;
 import dev.portolan.api.grpc.v1.NodeServiceGrpcClient;
 import dev.portolan.api.grpc.v1.RemoveNodeRequest;
 import dev.portolan.api.grpc.v1.TransferLeadershipRequest;
-import dev.portolan.config.HostPort;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.model.net.HostPort;
 
 import io.vertx.grpc.common.ServiceMethod;
 

@@ -3,13 +3,13 @@ package dev.portolan.daemon.demo;
 import dev.portolan.api.security.BearerTokens;
 import dev.portolan.api.security.CertificateAuthority;
 import dev.portolan.api.security.Identity;
-import dev.portolan.config.HostPort;
 import dev.portolan.config.PortolanConfig;
 import dev.portolan.config.SecurityConfig;
 import dev.portolan.daemon.Lifecycle;
 import dev.portolan.daemon.NodeKeys;
 import dev.portolan.daemon.PortolanNode;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.net.HostPort;
 
 import io.vertx.core.Vertx;
 

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.demo;
 
-import dev.portolan.daemon.client.ControlClient;
+import dev.portolan.model.net.Pem;
 import dev.portolan.replication.agent.AgentClock;
 import dev.portolan.replication.agent.AgentNetwork;
 import dev.portolan.replication.agent.AgentPorts;
@@ -103,7 +103,7 @@ final class VolumeProgram implements MemberProgram {
             URI server, String authority, String token, InetAddress source) {
         return new ApiEndpoint(
                 server,
-                Optional.of(ControlClient.trusting(authority)),
+                Optional.of(Pem.trusting("the authority", authority)),
                 Optional.of(token),
                 Optional.of(source),
                 TIMEOUT);

@@ -1,56 +1,30 @@
 package dev.portolan.daemon.federation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.crypto.MACSigner;
-import com.nimbusds.jose.crypto.RSASSASigner;
-import com.nimbusds.jose.util.Base64URL;
-import dev.portolan.api.grpc.v1.FollowRequest;
-import dev.portolan.api.grpc.v1.ObjectType;
-import dev.portolan.api.grpc.v1.PlaceBatchRequest;
-import dev.portolan.api.grpc.v1.PlacementServiceGrpcClient;
-import dev.portolan.api.grpc.v1.ReplicaServiceGrpcClient;
+
 import dev.portolan.daemon.Lifecycle;
-import dev.portolan.daemon.client.ControlClient;
-import dev.portolan.daemon.client.GrpcCaller;
 import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
-import dev.portolan.model.resource.Namespace;
-import dev.portolan.model.resource.ResourceType;
-import io.vertx.core.Vertx;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.IOException;
+
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** Sends requests with any bearer token. Single quotes in a body stand for double quotes. */
 record BearerTokenClient(HttpClient http, URI server) {
     static BearerTokenClient open(Kubeconfig access, Lifecycle lifecycle) {
-var tls = ControlClient.trusting(access.authority().orElseThrow());
-return new BearerTokenClient(lifecycle.add("http", HttpClient.newBuilder().sslContext(tls).build()), access.server()); }
+        var tls = Pem.trusting("the authority", access.authority().orElseThrow());
+        return new BearerTokenClient(
+                lifecycle.add("http", HttpClient.newBuilder().sslContext(tls).build()),
+                access.server());
+    }
 
-/** Returns the user name and groups, or the status code of a refusal. */
-String whoAmI(String token) throws Exception {
+    /** Returns the user name and groups, or the status code of a refusal. */
+    String whoAmI(String token) throws Exception {
         var response =
                 send(
                         token,

@@ -1,5 +1,7 @@
 package dev.portolan.daemon.federation;
 
+import dev.portolan.model.net.PemException;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -337,7 +339,7 @@ node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls,
             return client.send("POST", REVIEWS, "application/json", REVIEW)
                     .body()
                     .text("status", "userInfo", "username");
-        } catch (ClientException | CertificateAuthorityException e) {
+        } catch (ClientException | PemException e) {
             return REFUSED + ": " + e.getMessage();
         }
     }
@@ -347,7 +349,7 @@ node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls,
         try (var client = new BackupClient(Kubeconfig.find(file, Map.of()), node.grpc().port())) {
             client.write(OutputStream.nullOutputStream(), _ -> {});
             return "an administrator";
-        } catch (ClientException | CertificateAuthorityException e) {
+        } catch (ClientException | PemException e) {
             return (e.getMessage().contains("may not take a backup") ? "" : REFUSED + ": ")
                     + e.getMessage();
         }

@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.daemon.Lifecycle;
 import dev.portolan.daemon.PortolanNode;
-import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.KubectlApply;
 import dev.portolan.daemon.demo.TestFederation;
 import dev.portolan.daemon.join.MemberRegistry;
@@ -20,6 +19,7 @@ import dev.portolan.members.pull.JoinToken;
 import dev.portolan.members.pull.PullAgent;
 import dev.portolan.members.pull.PullOptions;
 import dev.portolan.model.cluster.ClusterName;
+import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -187,7 +187,7 @@ class PullAgentIT {
                                 .code())
                 .isEqualTo(400);
         try (Socket socket =
-                ControlClient.trusting(node.authority().certificatePem())
+                Pem.trusting("the authority", node.authority().certificatePem())
                         .getSocketFactory()
                         .createSocket(InetAddress.getLoopbackAddress(), node.api().port())) {
             socket.getOutputStream()

@@ -1,6 +1,7 @@
 package dev.portolan.dns.upstream;
 
-import dev.portolan.dns.corefile.HostPort;
+import dev.portolan.dns.corefile.UpstreamAddresses;
+import dev.portolan.model.net.HostPort;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,9 @@ public final class ResolvConf {
      */
     public static List<HostPort> addresses(String text) {
         Path file = Path.of(text);
-        return Files.isRegularFile(file) ? nameservers(file) : List.of(HostPort.parse(text, PORT));
+        return Files.isRegularFile(file)
+                ? nameservers(file)
+                : List.of(UpstreamAddresses.parse(text, PORT));
     }
 
     private static List<HostPort> nameservers(Path file) {
@@ -30,7 +33,7 @@ public final class ResolvConf {
             for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
                 String[] parts = line.strip().split("\\s+");
                 if (parts.length > 1 && parts[0].equals("nameserver")) {
-                    servers.add(HostPort.parse(parts[1], PORT));
+                    servers.add(UpstreamAddresses.parse(parts[1], PORT));
                 }
             }
         } catch (IOException e) {

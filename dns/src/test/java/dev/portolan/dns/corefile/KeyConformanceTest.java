@@ -75,7 +75,7 @@ class KeyConformanceTest {
                                                         .toUpperCase(java.util.Locale.ROOT))
                                 .isEqualTo(expected.asText());
                 case "host-port-or-file" ->
-                        assertThat(HostPort.parse(input, 53).toString())
+                        assertThat(UpstreamAddresses.parse(input, 53).toString())
                                 .isEqualTo(expected.asText());
                 default ->
                         assertThat(texts(ServerKey.zonesOf(input)))
@@ -93,7 +93,7 @@ class KeyConformanceTest {
     private static Object read(JsonNode json) {
         String input = json.path("input").asText();
         return switch (json.path("kind").asText()) {
-            case "host-port-or-file", "address-split" -> HostPort.parse(input, 53);
+            case "host-port-or-file", "address-split" -> UpstreamAddresses.parse(input, 53);
             default -> ServerKey.parse(input, 53);
         };
     }

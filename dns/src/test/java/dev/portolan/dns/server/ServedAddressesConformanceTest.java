@@ -6,8 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.dns.conformance.Cases;
 import dev.portolan.dns.corefile.Corefile;
-import dev.portolan.dns.corefile.HostPort;
+import dev.portolan.dns.corefile.UpstreamAddresses;
 import dev.portolan.dns.wire.DomainName;
+import dev.portolan.model.net.HostPort;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -53,14 +54,14 @@ class ServedAddressesConformanceTest {
     void saysWhatIsServed(Case given) {
         JsonNode input = given.json().path("input");
         String transport = input.path("protocol").asText().replace("://", "");
-        HostPort address = HostPort.parse(input.path("addr").asText(), 53);
+        HostPort address = UpstreamAddresses.parse(input.path("addr").asText(), 53);
         List<String> zones = new ArrayList<>();
         input.path("zones").fieldNames().forEachRemaining(zones::add);
         var at =
                 new ListenAddress(
                         ListenAddress.Scheme.find(transport.isEmpty() ? "dns" : transport)
                                 .orElseThrow(),
-                        address.address(),
+                        address.host(),
                         address.port());
 
         assertThat(Banner.of(at, zones))

@@ -1,5 +1,7 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.model.net.Pem;
+
 import io.fabric8.kubernetes.api.model.Cluster;
 
 import java.net.URI;
@@ -71,7 +73,7 @@ record KubeconfigCluster(KubeconfigPlace place, Cluster cluster) {
                         cluster.getCertificateAuthorityData(),
                         cluster.getCertificateAuthority());
         authority.ifPresent(
-                pem -> Pem.requireCertificate(place.field("certificate-authority-data"), pem));
+                pem -> Pem.certificates(place.field("certificate-authority-data"), pem));
         return authority;
     }
 }

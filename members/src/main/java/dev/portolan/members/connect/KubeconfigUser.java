@@ -1,5 +1,7 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.model.net.Pem;
+
 import io.fabric8.kubernetes.api.model.AuthInfo;
 
 import java.util.Optional;
@@ -66,8 +68,8 @@ record KubeconfigUser(KubeconfigPlace place, AuthInfo user) {
                     "needs both client-certificate-data and client-key-data, or neither");
         }
         certificate.ifPresent(
-                pem -> Pem.requireCertificate(place.field("client-certificate-data"), pem));
-        key.ifPresent(pem -> Pem.requirePrivateKey(place.field("client-key-data"), pem));
+                pem -> Pem.certificates(place.field("client-certificate-data"), pem));
+        key.ifPresent(pem -> Pem.privateKey(place.field("client-key-data"), pem));
         return certificate.map(
                 pem -> new MemberCredentials.ClientCertificate(pem, key.orElseThrow()));
     }

@@ -1,5 +1,7 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.model.net.Pem;
+
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.resource.Document;
 
@@ -66,9 +68,9 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
                 keys.value(TOKEN).map(String::strip).filter(text -> !text.isEmpty());
         Optional<String> certificate = keys.value(CERTIFICATE);
         Optional<String> key = keys.value(KEY);
-        authority.ifPresent(pem -> Pem.requireCertificate(keys.where(AUTHORITY), pem));
-        certificate.ifPresent(pem -> Pem.requireCertificate(keys.where(CERTIFICATE), pem));
-        key.ifPresent(pem -> Pem.requirePrivateKey(keys.where(KEY), pem));
+        authority.ifPresent(pem -> Pem.certificates(keys.where(AUTHORITY), pem));
+        certificate.ifPresent(pem -> Pem.certificates(keys.where(CERTIFICATE), pem));
+        key.ifPresent(pem -> Pem.privateKey(keys.where(KEY), pem));
         if (certificate.isPresent() != key.isPresent()) {
             throw new IllegalArgumentException(
                     keys.name() + " needs both tls.crt and tls.key, or neither");

@@ -1,5 +1,7 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.model.net.Pem;
+
 import java.util.Optional;
 
 /**
@@ -25,11 +27,7 @@ public record MemberCredentials(
     public record ClientCertificate(String certificate, String key) {
         /** {@code RSA} or {@code EC}. */
         String keyAlgorithm() {
-            return Pem.keyAlgorithm(key)
-                    .orElseThrow(() ->
-                            new IllegalArgumentException(
-                                    "the client's key is neither an RSA nor an EC key"));
-        }
+            return Pem.privateKey("the client key", key).getAlgorithm();}
 
         @Override
         public String toString() {

@@ -65,7 +65,7 @@ class MemberAccessTest {
                     nothing in it           | {}                                        | Secret portolan-system/member-fra needs the key token, or tls.crt and tls.key, or kubeconfig
                     an authority that's not | {'token':'YQ==','ca.crt':'bm90IG9uZQ=='}  | Secret portolan-system/member-fra, key ca.crt:
                     not base64              | {'token':'a'}                             | Secret portolan-system/member-fra, key token: is not base64
-                    a key that's not        | {'tls.key':'bm90IG9uZQ=='}                | Secret portolan-system/member-fra, key tls.key: must be an RSA or EC private key
+                    a key that's not        | {'tls.key':'bm90IG9uZQ=='}                | Secret portolan-system/member-fra, key tls.key: has no private key
                     """)
     void saysWhatIsWrongWithWhichKey(String what, String data, String message) {
         assertThat(read(ENDPOINT, data))

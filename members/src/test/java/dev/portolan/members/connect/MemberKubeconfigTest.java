@@ -75,8 +75,8 @@ class MemberKubeconfigTest {
                     a program    | exec: {command: aws, apiVersion: v1}                   | : exec names a program of another machine: put the token of a ServiceAccount there
                     a provider   | auth-provider: {name: gcp}                             | : auth-provider names a login of another machine: put the token
                     a half       | client-certificate-data: %CRT%                         |  needs both client-certificate-data and client-key-data, or neither
-                    no cert      | client-certificate-data: YWJj, client-key-data: YWJj   | : client-certificate-data: is not a PEM certificate
-                    no key       | client-certificate-data: %CRT%, client-key-data: YWJj  | : client-key-data: must be an RSA or EC private key in PEM, without a passphrase
+                    no cert      | client-certificate-data: YWJj, client-key-data: YWJj   | : client-certificate-data: holds no PEM certificate
+                    no key       | client-certificate-data: %CRT%, client-key-data: YWJj  | : client-key-data: has no private key in PEM without a passphrase
                     not base64   | client-certificate-data: a, client-key-data: YWJj      | : client-certificate-data: is not base64
                     no password  | username: admin                                        |  needs both username and password, or neither
                     too much     | token: a, username: b, password: c                     |  has a token and a password: leave one of them
@@ -99,7 +99,7 @@ class MemberKubeconfigTest {
                     no scheme    | server: '10.0.0.1:6443'                                        | server must be a URL as https://10.0.0.1:6443 and no more
                     a login      | server: 'https://me:secret@10.0.0.1:6443'                      | server must be a URL as https://10.0.0.1:6443 and no more
                     a file       | server: https://10.0.0.1, certificate-authority: /a.crt        | certificate-authority names a file of another machine
-                    not a cert   | server: https://10.0.0.1, certificate-authority-data: YWJj     | certificate-authority-data: is not a PEM certificate
+                    not a cert   | server: https://10.0.0.1, certificate-authority-data: YWJj     | certificate-authority-data: holds no PEM certificate
                     anybody      | server: https://10.0.0.1, insecure-skip-tls-verify: true       | insecure-skip-tls-verify would give the credentials to whoever answers
                     a proxy      | server: https://10.0.0.1, proxy-url: 'http://10.0.0.2:3128'    | proxy-url is not supported: members are reached directly
                     another name | server: https://10.0.0.1, tls-server-name: fra                 | tls-server-name is not supported: server must have a name

@@ -1,7 +1,8 @@
 package dev.portolan.dns.plugin.forward;
 
-import dev.portolan.dns.corefile.HostPort;
+import dev.portolan.dns.corefile.UpstreamAddresses;
 import dev.portolan.dns.upstream.ResolvConf;
+import dev.portolan.model.net.HostPort;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -67,9 +68,10 @@ record Destination(Protocol protocol, HostPort address, Optional<String> serverN
         return named.matches()
                 ? new Destination(
                         protocol,
-                        HostPort.parse(named.group(1) + named.group(3), protocol.port),
+                        UpstreamAddresses.parse(named.group(1) + named.group(3), protocol.port),
                         Optional.of(named.group(2)))
-                : new Destination(protocol, HostPort.parse(text, protocol.port), Optional.empty());
+                : new Destination(
+                        protocol, UpstreamAddresses.parse(text, protocol.port), Optional.empty());
     }
 
     Destination named(String name) {
@@ -77,12 +79,12 @@ record Destination(Protocol protocol, HostPort address, Optional<String> serverN
     }
 
     InetSocketAddress socketAddress() {
-        return new InetSocketAddress(InetAddress.ofLiteral(address.address()), address.port());
+        return new InetSocketAddress(InetAddress.ofLiteral(address.host()), address.port());
     }
 
     /** The name or address that a certificate is checked for. */
     String peer() {
-        return serverName.orElse(address.address());
+        return serverName.orElse(address.host());
     }
 
     /** As metrics have it: {@code 192.0.2.1:53}. */

@@ -1,7 +1,6 @@
 package dev.portolan.dns.plugin.grpc;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.HostPort;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -9,6 +8,7 @@ import dev.portolan.dns.plugin.Words;
 import dev.portolan.dns.upstream.ResolvConf;
 import dev.portolan.dns.upstream.UpstreamOptions;
 import dev.portolan.dns.wire.DomainName;
+import dev.portolan.model.net.HostPort;
 
 import io.vertx.core.net.SocketAddress;
 
@@ -106,7 +106,7 @@ public final class GrpcSetup implements PluginSetup {
 
         /** Goes by the name that its certificate is to have. */
         private SocketAddress address(HostPort upstream) {
-            String address = upstream.address();
+            String address = upstream.host();
             if (common.serverName().isEmpty()) {
                 return SocketAddress.inetSocketAddress(
                         upstream.port(), address.contains(":") ? "[" + address + "]" : address);

@@ -1,8 +1,8 @@
 package dev.portolan.dns.plugin.secondary;
 
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.HostPort;
 import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.UpstreamAddresses;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
@@ -10,6 +10,7 @@ import dev.portolan.dns.plugin.Words;
 import dev.portolan.dns.plugin.file.ZoneReplies;
 import dev.portolan.dns.plugin.tsig.TsigKeys;
 import dev.portolan.dns.wire.DomainName;
+import dev.portolan.model.net.HostPort;
 
 import org.xbill.DNS.TSIG;
 
@@ -80,10 +81,10 @@ public final class SecondarySetup implements PluginSetup {
         List<InetSocketAddress> servers = new ArrayList<>();
         for (Token word : line.args().subList(1, line.args().size())) {
             try {
-                HostPort address = HostPort.parse(word.text(), DNS_PORT);
+                HostPort address = UpstreamAddresses.parse(word.text(), DNS_PORT);
                 servers.add(
                         new InetSocketAddress(
-                                InetAddress.ofLiteral(address.address()), address.port()));
+                                InetAddress.ofLiteral(address.host()), address.port()));
             } catch (IllegalArgumentException e) {
                 throw Words.problem(word, String.valueOf(e.getMessage()));
             }

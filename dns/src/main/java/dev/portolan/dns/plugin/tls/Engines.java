@@ -1,5 +1,7 @@
 package dev.portolan.dns.plugin.tls;
 
+import dev.portolan.model.net.TlsIdentity;
+
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
@@ -44,8 +46,8 @@ record Engines(Credentials credentials, ClientAuthentication clients, Optional<S
     private static SslContext boring(Credentials credentials, ClientAuthentication clients)
             throws SSLException {
         return SslContextBuilder.forServer(
-                        credentials.key().getPrivateKey(PemFiles.ALIAS),
-                        credentials.key().getCertificateChain(PemFiles.ALIAS))
+                        credentials.key().getPrivateKey(TlsIdentity.ALIAS),
+                        credentials.key().getCertificateChain(TlsIdentity.ALIAS))
                 .sslProvider(SslProvider.OPENSSL_REFCNT)
                 .protocols(PROTOCOLS)
                 .trustManager(credentials.trust())

@@ -2,13 +2,14 @@ package dev.portolan.dns.plugin.transfer;
 
 import dev.portolan.discovery.Cidr;
 import dev.portolan.dns.corefile.Directive;
-import dev.portolan.dns.corefile.HostPort;
 import dev.portolan.dns.corefile.Token;
+import dev.portolan.dns.corefile.UpstreamAddresses;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.PluginSetup;
 import dev.portolan.dns.plugin.SetupInput;
 import dev.portolan.dns.plugin.Words;
 import dev.portolan.dns.plugin.tsig.TsigKeys;
+import dev.portolan.model.net.HostPort;
 
 import org.xbill.DNS.TSIG;
 
@@ -62,11 +63,10 @@ public final class TransferSetup implements PluginSetup {
                             to.add(network(word, word.text()));
                         } else {
                             HostPort server = server(word);
-                            to.add(network(word, server.address()));
+                            to.add(network(word, server.host()));
                             notified.add(
                                     new InetSocketAddress(
-                                            InetAddress.ofLiteral(server.address()),
-                                            server.port()));
+                                            InetAddress.ofLiteral(server.host()), server.port()));
                         }
                     }
                 }
@@ -89,7 +89,7 @@ public final class TransferSetup implements PluginSetup {
 
     private static HostPort server(Token word) {
         try {
-            return HostPort.parse(word.text(), DNS_PORT);
+            return UpstreamAddresses.parse(word.text(), DNS_PORT);
         } catch (IllegalArgumentException e) {
             throw Words.problem(word, String.valueOf(e.getMessage()));
         }

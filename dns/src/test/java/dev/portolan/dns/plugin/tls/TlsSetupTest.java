@@ -36,8 +36,8 @@ class TlsSetupTest {
                 "rsa.pem rsa.key ca.pem | ",
                 "one.pem | Wrong argument count",
                 "none.pem one.key | none.pem: No such file",
-                "one.pem two.key | two.key is not the key of",
-                "one.pem rsa.key | rsa.key is not the key of",
+                "one.pem two.key | two.key: the key does not belong",
+                "one.pem rsa.key | rsa.key: the key does not belong",
                 "one.key one.key | one.key",
                 "one.pem one.pem | has no private key",
             })

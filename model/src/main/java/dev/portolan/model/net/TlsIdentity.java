@@ -1,13 +1,20 @@
-package dev.portolan.api.security;
+package dev.portolan.model.net;
 
+import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
+import javax.net.ssl.KeyManagerFactory;
+
 /** A parsed certificate chain, leaf first, with the leaf's private key. */
 public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
+    /** The alias of the only entry of {@link #keyManagers}. */
+    public static final String ALIAS = "own";
+
     public TlsIdentity {
         chain = List.copyOf(chain);
     }
@@ -15,14 +22,13 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
     /**
      * Parses PEM texts.
      *
-     * @throws CertificateAuthorityException beginning with {@code where}, if a text is unusable or
-     *     the two do not match
+     * @throws PemException beginning with {@code where}, if a text is unusable or the two do not
+     *     match
      */
-    public static TlsIdentity parse(String where, IssuedCertificate pem) {
+    public static TlsIdentity parse(String where, String certificatePem, String keyPem) {
         var identity =
                 new TlsIdentity(
-                        Pem.certificates(where, pem.certificatePem()),
-                        Pem.privateKey(where, pem.privateKeyPem()));
+                        Pem.certificates(where, certificatePem), Pem.privateKey(where, keyPem));
         String mismatch = where + ": the key does not belong to the certificate";
         try {
             var signature =
@@ -38,15 +44,31 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
             signature.initVerify(identity.leaf().getPublicKey());
             signature.update((byte) 0);
             if (!signature.verify(signed)) {
-                throw new CertificateAuthorityException(mismatch);
+                throw new PemException(mismatch);
             }
         } catch (GeneralSecurityException e) {
-            throw new CertificateAuthorityException(mismatch, e);
+            throw new PemException(mismatch, e);
         }
         return identity;
     }
 
-    X509Certificate leaf() {
+    /** Returns key managers that present this certificate. */
+    public KeyManagerFactory keyManagers() {
+        char[] password = new char[0];
+        try {
+            // PKCS12 would spend 20,000 hash rounds on a key that never leaves memory.
+            KeyStore store = KeyStore.getInstance("JKS");
+            store.load(null, password);
+            store.setKeyEntry(ALIAS, key, password, chain.toArray(X509Certificate[]::new));
+            var keys = KeyManagerFactory.getInstance("SunX509");
+            keys.init(store, password);
+            return keys;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new PemException(this + " is not usable for TLS", e);
+        }
+    }
+
+    public X509Certificate leaf() {
         return chain.getFirst();
     }
 

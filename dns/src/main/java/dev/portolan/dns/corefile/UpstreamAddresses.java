@@ -1,20 +1,24 @@
 package dev.portolan.dns.corefile;
 
+import dev.portolan.model.net.HostPort;
+
 import java.net.InetAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An address with a port as directives name upstreams: {@code 8.8.8.8}, {@code 8.8.8.8:53}, {@code
- * fe80::1}, {@code [fe80::1%eth0]:53}. Names are not addresses.
+ * Parses the upstream addresses of Corefile directives: {@code 8.8.8.8}, {@code 8.8.8.8:53}, {@code
+ * fe80::1}, {@code [fe80::1%eth0]:53}. Host names are refused.
  */
-public record HostPort(String address, int port) {
+public final class UpstreamAddresses {
     private static final Pattern IPV4 =
             Pattern.compile("((?:[0-9]{1,3}\\.){3}[0-9]{1,3})(?::([0-9]*))?");
     private static final Pattern BARE_IPV6 =
             Pattern.compile("([0-9a-fA-F:.]*:[0-9a-fA-F:.]*(?:%[^\\]]+)?)");
     private static final Pattern IPV6 =
             Pattern.compile("\\[([0-9a-fA-F:.]*:[0-9a-fA-F:.]*(?:%[^\\]]+)?)\\](?::([0-9]*))?");
+
+    private UpstreamAddresses() {}
 
     /**
      * @throws IllegalArgumentException when {@code text} is no address
@@ -48,10 +52,5 @@ public record HostPort(String address, int port) {
             throw new IllegalArgumentException("\"" + text + "\" has a port above 65535");
         }
         return number;
-    }
-
-    @Override
-    public String toString() {
-        return (address.contains(":") ? "[" + address + "]" : address) + ":" + port;
     }
 }

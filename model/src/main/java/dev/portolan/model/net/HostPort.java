@@ -1,10 +1,11 @@
-package dev.portolan.config;
+package dev.portolan.model.net;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where to listen or connect: {@code 10.0.0.1:8443}, {@code [::1]:8443}, {@code node-1:8443}.
+ * An address to listen on or connect to: {@code 10.0.0.1:8443}, {@code [::1]:8443}, {@code
+ * node-1:8443}.
  *
  * @param host a name or an address without brackets
  * @param port 0 to 65535; 0 to listen on any free port

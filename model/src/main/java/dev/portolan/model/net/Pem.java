@@ -1,4 +1,4 @@
-package dev.portolan.api.security;
+package dev.portolan.model.net;
 
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
@@ -11,8 +11,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -27,8 +25,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Certificates and keys as PEM text (RFC 7468). Readers throw a {@link
- * CertificateAuthorityException} that begins with {@code where}.
+ * Certificates and keys as PEM text (RFC 7468). Readers throw a {@link PemException} that begins
+ * with {@code where}.
  */
 public final class Pem {
     private static final Base64.Encoder LINES =
@@ -36,33 +34,17 @@ public final class Pem {
 
     private Pem() {}
 
-    static String of(X509Certificate certificate) {
+    public static String of(X509Certificate certificate) {
         try {
             return block("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
-            throw new CertificateAuthorityException("a certificate that does not encode", e);
+            throw new PemException("a certificate that does not encode", e);
         }
     }
 
     /** Returns a key in PKCS#8. */
     public static String of(PrivateKey key) {
         return block("PRIVATE KEY", key.getEncoded());
-    }
-
-    static X509Certificate readCertificate(Path file) {
-        return certificates(file.toString(), read(file)).getFirst();
-    }
-
-    static PrivateKey readPrivateKey(Path file) {
-        return privateKey(file.toString(), read(file));
-    }
-
-    static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new CertificateAuthorityException(file + ": cannot be read: " + e, e);
-        }
     }
 
     /** Returns the certificates of a text, at least one; other blocks are skipped. */
@@ -81,11 +63,10 @@ public final class Pem {
                 }
             }
         } catch (IOException | GeneralSecurityException | IllegalStateException e) {
-            throw new CertificateAuthorityException(
-                    where + ": is not a readable PEM certificate", e);
+            throw new PemException(where + ": is not a readable PEM certificate", e);
         }
         if (found.isEmpty()) {
-            throw new CertificateAuthorityException(where + ": holds no PEM certificate");
+            throw new PemException(where + ": holds no PEM certificate");
         }
         return List.copyOf(found);
     }
@@ -107,26 +88,35 @@ public final class Pem {
                 }
             }
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
-            throw new CertificateAuthorityException(where + ": is not a readable PEM key", e);
+            throw new PemException(where + ": is not a readable PEM key", e);
         }
-        throw new CertificateAuthorityException(where + ": holds no unencrypted PEM key");
+        throw new PemException(where + ": has no private key in PEM without a passphrase");
     }
 
-    /** Returns a client context that trusts the authorities in a text, and no others. */
-    public static SSLContext trusting(String where, String pem) {
+    /** Returns trust managers that accept the authorities in a text, and no others. */
+    public static TrustManagerFactory trustManagers(String where, String pem) {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (X509Certificate certificate : certificates(where, pem)) {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
-            var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            var trust = TrustManagerFactory.getInstance("PKIX");
             trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
+            return trust;
         } catch (GeneralSecurityException | IOException e) {
-            throw new CertificateAuthorityException(where + ": is not a usable authority", e);
+            throw new PemException(where + ": is not a usable authority", e);
+        }
+    }
+
+    /** Returns a client context that trusts the authorities in a text, and no others. */
+    public static SSLContext trusting(String where, String pem) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trustManagers(where, pem).getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK has no TLS provider", e);
         }
     }
 
