@@ -96,6 +96,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <re2j.version>1.8</re2j.version>
     <slf4j.version>2.0.17</slf4j.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <vertx.version>5.2.3</vertx.version>
     <!-- Parts of 5.2.3 do not resolve; 5.2.0 is what fabric8 8.0.0 was released with. For the same
@@ -593,6 +594,11 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>org.snakeyaml</groupId>

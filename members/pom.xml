@@ -33,9 +33,9 @@
       <artifactId>vertx-core</artifactId>
     </dependency>
     <dependency>
-      <!-- Says at which line of a kubeconfig the YAML breaks off. -->
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
+      <!-- Kubeconfigs are YAML 1.1, with anchors and merge keys. -->
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

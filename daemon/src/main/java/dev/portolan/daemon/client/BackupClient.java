@@ -12,18 +12,18 @@ public final class BackupClient implements AutoCloseable {
     private final GrpcCaller caller;
 
     /**
-     * @param port of the gRPC APIs, at the host of the kubeconfig's server
+     * @param port the gRPC port on the host of the kubeconfig's server
      */
     public BackupClient(Kubeconfig kubeconfig, int port) {
         this.caller = new GrpcCaller(kubeconfig, port);
     }
 
     /**
-     * Writes the bytes of a backup's file to {@code target}.
+     * Streams a backup file to {@code target}.
      *
-     * @param progress is told after each part how many there are
-     * @throws ClientException with the server's message when it refuses or breaks off
-     * @throws IOException when {@code target} fails
+     * @param progress receives the total number of bytes after each chunk
+     * @throws ClientException if the call fails or times out
+     * @throws IOException if writing to {@code target} fails
      */
     public void write(OutputStream target, LongConsumer progress)
             throws InterruptedException, IOException {
@@ -31,15 +31,15 @@ public final class BackupClient implements AutoCloseable {
         caller.stream(
                 BackupServiceGrpcClient.CreateBackup,
                 CreateBackupRequest.getDefaultInstance(),
-                answer -> {
-                    answer.getPart().writeTo(target);
-                    bytes[0] += answer.getPart().size();
+                chunk -> {
+                    chunk.getPart().writeTo(target);
+                    bytes[0] += chunk.getPart().size();
                     progress.accept(bytes[0]);
                 });
     }
 
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         caller.close();
     }
 }

@@ -1,6 +1,6 @@
 package dev.portolan.daemon.client;
 
-/** What the command line could not do; the message is printed as it is. */
+/** An expected failure of a command. The command line prints its message without a stack trace. */
 public final class ClientException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

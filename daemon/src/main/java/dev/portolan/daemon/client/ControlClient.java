@@ -1,20 +1,15 @@
 package dev.portolan.daemon.client;
 
-import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.RequestOptions;
+import io.fabric8.kubernetes.client.http.HttpResponse;
 
 import java.util.List;
 import java.util.Optional;
-
-import javax.net.ssl.SSLContext;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads and writes objects at the control cluster's Kubernetes API. Blocking; safe for use by many
@@ -26,7 +21,7 @@ public final class ControlClient implements AutoCloseable {
 
     public ControlClient(Kubeconfig kubeconfig) {
         this.kubeconfig = kubeconfig;
-        this.http = new KubeconfigTransport(kubeconfig, kubeconfig.port());
+        this.http = new KubeconfigTransport(kubeconfig);
     }
 
     /** A response: its status, and the object or Status that came with it. */
@@ -35,13 +30,13 @@ public final class ControlClient implements AutoCloseable {
             return status / 100 == 2;
         }
 
-        /** The server's own words for what went wrong. */
+        /** Returns the message of a failure's Status. */
         public String message() {
             return body.text("message");
         }
     }
 
-    /** The object at an API path; empty where there is none. */
+    /** Returns the object at an API path; empty if it does not exist. */
     public Optional<Document> find(String path) {
         Answer answer = send("GET", path, "", "");
         if (answer.status() == 404) {
@@ -50,7 +45,7 @@ public final class ControlClient implements AutoCloseable {
         return Optional.of(require(answer, "GET " + path).body());
     }
 
-    /** All objects at a collection's API path. */
+    /** Returns all objects at a collection's API path. */
     public List<Document> list(String path) {
         return require(send("GET", path, "", ""), "GET " + path).body().items("items").stream()
                 .map(item -> Document.owning(item.deepCopy()))
@@ -60,47 +55,45 @@ public final class ControlClient implements AutoCloseable {
     /**
      * Sends a request.
      *
-     * @param contentType of the body; empty where there is none
-     * @throws ClientException when there was no answer
+     * @param contentType the body's media type; empty for a request without a body
+     * @throws ClientException if the server does not respond
      */
     public Answer send(String method, String path, String contentType, String body) {
-        var options =
-                new RequestOptions()
-                        .setMethod(HttpMethod.valueOf(method))
-                        .setURI(kubeconfig.server().getRawPath() + path)
-                        .putHeader("accept", "application/json");
-        if (!contentType.isEmpty()) {
-            options.putHeader("content-type", contentType);
-        }
         try {
-            return http.exchange(
-                    kubeconfig.server().toString(),
-                    () ->
-                            http.request(options)
-                                    .compose(request ->
-                                            contentType.isEmpty()
-                                                    ? request.send()
-                                                    : request.send(body))
-                                    .compose(response ->
-                                            response.body().map(bytes -> answer(response, bytes))));
+            return answer(
+                    KubeconfigTransport.await(
+                            kubeconfig.server().toString(),
+                            () -> sendAsync(method, path, contentType, body)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClientException("interrupted while waiting for " + kubeconfig.server(), e);
         }
     }
 
-    /** {@code answer}, if it is a success. */
-    public static Answer require(Answer answer, String what) {
+    /**
+     * Updates an object, or creates it if it does not exist.
+     *
+     * @param method {@code PUT} to replace the object, or {@code PATCH} for a JSON merge patch
+     * @param query empty, or beginning with {@code ?}
+     */
+    public Answer upsert(String method, String collection, Document object, String query) {
+        String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+        Answer answer =
+                send(method, collection + "/" + object.name() + query, type, object.toJson());
+        return answer.status() == 404
+                ? send("POST", collection + query, "application/json", object.toJson())
+                : answer;
+    }
+
+    /** Returns a successful response, or throws a {@link ClientException} that names the action. */
+    public static Answer require(Answer answer, String action) {
         if (!answer.isSuccess()) {
-            throw new ClientException(what + ": " + answer.status() + " " + answer.message());
+            throw new ClientException(action + ": " + answer.status() + " " + answer.message());
         }
         return answer;
     }
 
-    /**
-     * The API path of a kind of Portolan's own group, or of one of its objects where {@code name}
-     * is not empty.
-     */
+    /** Returns the API path of an object, or of its collection if {@code name} is empty. */
     public static String path(ResourceType type, String version, Namespace namespace, String name) {
         String root =
                 type.group().isEmpty()
@@ -115,20 +108,29 @@ public final class ControlClient implements AutoCloseable {
         http.close();
     }
 
-    private Answer answer(HttpClientResponse response, Buffer body) {
+    private CompletableFuture<HttpResponse<byte[]>> sendAsync(
+            String method, String path, String contentType, String body) {
+        var client = http.client();
+        var request =
+                client.newHttpRequestBuilder()
+                        .uri(kubeconfig.server() + path)
+                        .setHeader("Accept", "application/json");
+        boolean hasBody = !contentType.isEmpty();
+        request.method(method, hasBody ? contentType : null, hasBody ? body : null);
+        return client.sendAsync(request.build(), byte[].class);
+    }
+
+    private Answer answer(HttpResponse<byte[]> response) {
         try {
             return new Answer(
-                    response.statusCode(),
-                    Document.parse(body.getBytes()),
-                    response.headers().getAll("warning"));
+                    response.code(), Document.parse(response.body()), response.headers("warning"));
         } catch (DocumentException e) {
             throw new ClientException(
                     kubeconfig.server()
                             + " answered "
-                            + response.statusCode()
+                            + response.code()
                             + " without a JSON object; check the server's URL",
                     e);
         }
     }
-
-    }
+}

@@ -66,7 +66,7 @@ final class ExecPlugin {
                     throw problem("printed 1 MiB or more");
                 }
                 if (process.waitFor() != 0) {
-                    throw problem("ended with exit code " + process.exitValue());
+                    throw problem("exited with code " + process.exitValue());
                 }
                 return output;
             } finally {

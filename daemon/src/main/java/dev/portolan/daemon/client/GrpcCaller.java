@@ -1,108 +1,123 @@
 package dev.portolan.daemon.client;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.client.InvalidStatusException;
+import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Asks a control node's gRPC APIs. Blocking. */
+/** A blocking client for a control node's gRPC APIs. Thread-safe. */
 public final class GrpcCaller implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
-
+    private final UserCredentials user;
     private final KubeconfigTransport transport;
-    private final GrpcClient client;
     private final SocketAddress server;
 
     /**
-     * @param port of the gRPC APIs, at the host of the kubeconfig's server
+     * @param port the gRPC port on the host of the kubeconfig's server
      */
     public GrpcCaller(Kubeconfig kubeconfig, int port) {
-        this.transport = new KubeconfigTransport(kubeconfig, port);
+        this.user = kubeconfig.user();
+        this.transport = new KubeconfigTransport(kubeconfig);
         this.server = SocketAddress.inetSocketAddress(port, kubeconfig.server().getHost());
-        this.client = GrpcClient.client(transport.vertx(), transport);
     }
 
     /**
-     * Calls a method with one answer.
+     * Calls a unary method.
      *
-     * @throws ClientException with the server's message when it refuses, or when there is no answer
+     * @throws ClientException if the call fails or times out
      */
     public <Q, A> A call(ServiceMethod<A, Q> method, Q request) throws InterruptedException {
-        return ask(
+        return send(
                 method,
                 request,
                 response ->
                         response.last()
-                                .recover(failure -> Future.failedFuture(told(response, failure))));
+                                .recover(failure ->
+                                        Future.failedFuture(withStatusMessage(response, failure))));
     }
 
-    /** Takes the answers of a call that has many. */
-    public interface Taker<A> {
-        void take(A answer) throws IOException;
+    /** A consumer of the messages of a server stream. */
+    public interface MessageHandler<A> {
+        void handle(A message) throws IOException;
     }
 
     /**
-     * Calls a method with many answers, and gives them to {@code taker} on this thread; the server
-     * waits for it.
+     * Calls a server-streaming method. The handler runs on the calling thread, with backpressure.
      *
-     * @throws ClientException with the server's message when it refuses or breaks off, or when it
-     *     falls silent
-     * @throws IOException of {@code taker}
+     * @throws ClientException if the call fails, or no message arrives for 15 seconds
+     * @throws IOException if the handler throws it
      */
-    public <Q, A> void stream(ServiceMethod<A, Q> method, Q request, Taker<A> taker)
+    public <Q, A> void stream(ServiceMethod<A, Q> method, Q request, MessageHandler<A> handler)
             throws InterruptedException, IOException {
-        GrpcAnswers<A> answers =
-                ask(
+        GrpcResponseStream<A> messages =
+                send(
                         method,
                         request,
                         response ->
                                 Future.succeededFuture(
-                                        new GrpcAnswers<>(
-                                                transport.vertx().getOrCreateContext(), response)));
-        for (Optional<A> next = answers.next(TIMEOUT);
-                next.isPresent();
-                next = answers.next(TIMEOUT)) {
-            taker.take(next.get());
+                                        new GrpcResponseStream<>(transport.context(), response)));
+        for (Optional<A> next = messages.next(); next.isPresent(); next = messages.next()) {
+            handler.handle(next.get());
         }
     }
 
-    private <Q, A, R> R ask(
+    private <Q, A, R> R send(
             ServiceMethod<A, Q> method,
             Q request,
             Function<GrpcClientResponse<Q, A>, Future<R>> reader)
             throws InterruptedException {
-        return transport.exchange(
+        // Credential plugins block, so they run before the event loop takes over.
+        MultiMap headers = user.headers().set("user-agent", KubeconfigTransport.USER_AGENT);
+        Context context = transport.context();
+        return KubeconfigTransport.await(
                 "the gRPC API at " + server,
-                () ->
-                        client.request(server, method)
-                                .compose(call -> call.send(request))
-                                .compose(reader));
+                () -> {
+                    var client =
+                            GrpcClient.client(context.owner(), transport.client().getHttpClient());
+                    Promise<GrpcClient> onEventLoop = Promise.promise();
+                    Future<R> result =
+                            onEventLoop
+                                    .future()
+                                    .compose(grpc -> grpc.request(server, method))
+                                    .compose(call -> {
+                                        call.headers().addAll(headers);
+                                        return call.send(request);
+                                    })
+                                    .map(this::invalidateIfUnauthenticated)
+                                    .compose(reader);
+                    context.runOnContext(_ -> onEventLoop.complete(client));
+                    return result.toCompletionStage();
+                });
     }
 
-    /** The exception of the client's library lacks the server's words. */
-    private static Throwable told(GrpcClientResponse<?, ?> response, Throwable failure) {
-        String words = response.statusMessage();
-        return failure instanceof InvalidStatusException && words != null && !words.isEmpty()
-                ? new ClientException(words)
+    private <Q, A> GrpcClientResponse<Q, A> invalidateIfUnauthenticated(
+            GrpcClientResponse<Q, A> response) {
+        if (response.status() == GrpcStatus.UNAUTHENTICATED) {
+            user.invalidate();
+        }
+        return response;
+    }
+
+    /** Adds the server's status message, which Vert.x leaves out of its exception. */
+    private static Throwable withStatusMessage(
+            GrpcClientResponse<?, ?> response, Throwable failure) {
+        String message = response.statusMessage();
+        return failure instanceof InvalidStatusException && message != null && !message.isEmpty()
+                ? new ClientException(message)
                 : failure;
     }
 
     @Override
-    public void close() throws InterruptedException {
-        try {
-            transport.close().toCompletionStage().toCompletableFuture().get(5, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new ClientException("the client does not close", e);
-        }
+    public void close() {
+        transport.close();
     }
 }

@@ -1,7 +1,16 @@
 package dev.portolan.daemon.client;
 
-import io.fabric8.kubernetes.client.Config;
+import com.fasterxml.jackson.databind.node.MissingNode;
+
+import dev.portolan.api.security.IssuedCertificate;
+import dev.portolan.members.connect.KubeconfigReader;
+import dev.portolan.members.connect.KubeconfigReader.Section;
+import dev.portolan.members.connect.KubernetesClientSettings;
+import dev.portolan.model.net.Pem;
+
 import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.vertx.core.net.ProxyOptions;
+import io.vertx.core.net.ProxyType;
 
 import java.io.File;
 import java.io.IOException;
@@ -9,6 +18,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,20 +37,21 @@ public final class Kubeconfig {
     private final Optional<String> authority;
     private final Optional<URI> proxy;
 
-    Kubeconfig(
+    private Kubeconfig(
             KubeconfigEntry cluster,
             KubeconfigEntry user,
             String namespace,
             Map<String, String> environment) {
         this.cluster = cluster;
-        this.user = new UserCredentials(user, cluster);
+
         this.namespace = namespace.isEmpty() ? "default" : namespace;
         this.server = url("server", cluster.text("server"), List.of("https", "http"));
+        this.user = new UserCredentials(user, cluster, usesTls());
         this.authority = cluster.dataOrFile("certificate-authority");
         this.proxy =
                 Optional.of(cluster.text("proxy-url"))
                         .filter(url -> !url.isEmpty())
-                        .or(() -> ProxyVariables.proxyFor(server, port(), environment))
+                        .or(() -> ProxyVariables.proxyFor(server, portOf(server), environment))
                         .map(url ->
                                 url("proxy", url, List.of("http", "https", "socks5", "socks5h")));
         if (skipsVerification() && authority.isPresent()) {
@@ -49,7 +60,7 @@ public final class Kubeconfig {
         }
     }
 
-    /** As {@link #find(String, String, Map)}, for the current context. */
+    /** Reads the current context; see {@link #find(String, String, Map)}. */
     public static Kubeconfig find(String flag, Map<String, String> environment) {
         return find(flag, "", environment);
     }
@@ -70,22 +81,48 @@ public final class Kubeconfig {
                             + candidates
                             + (flag.isEmpty() ? ": name one by --kubeconfig or KUBECONFIG" : ""));
         }
-        var files = new KubeconfigFiles();
+        Map<String, String> files = new LinkedHashMap<>();
         for (Path file : existing) {
             try {
-                files.add(file, Files.readString(file));
+                files.put(file.toString(), Files.readString(file));
             } catch (IOException e) {
                 throw new ClientException("cannot read the kubeconfig " + file, e);
             }
         }
-        return files.select(context, environment);
+        return select(files, context, environment);
     }
 
     /** Returns the current context of a text, as if it were the file {@code where}. */
     public static Kubeconfig parse(String where, String yaml) {
-        var files = new KubeconfigFiles();
-        files.add(Path.of(where), yaml);
-        return files.select("", Map.of());
+        return select(Map.of(where, yaml), "", Map.of());
+    }
+
+    private static Kubeconfig select(
+            Map<String, String> files, String contextName, Map<String, String> environment) {
+        var reader = new KubeconfigReader();
+        try {
+            files.forEach(reader::add);
+            String name = contextName.isEmpty() ? reader.currentContext().orElse("") : contextName;
+            if (name.isEmpty()) {
+                throw new ClientException(
+                        reader + ": has no current context; name a context on the command line");
+            }
+            Section context = reader.require("context", name);
+            var anonymous =
+                    new Section(
+                            context.source(),
+                            "user",
+                            context.text("user"),
+                            MissingNode.getInstance());
+            return new Kubeconfig(
+                    new KubeconfigEntry(reader.require("cluster", context.text("cluster"))),
+                    new KubeconfigEntry(
+                            reader.find("user", context.text("user")).orElse(anonymous)),
+                    context.text("namespace"),
+                    environment);
+        } catch (IllegalArgumentException e) {
+            throw new ClientException(String.valueOf(e.getMessage()));
+        }
     }
 
     private static List<Path> candidates(String flag, Map<String, String> environment) {
@@ -117,45 +154,61 @@ public final class Kubeconfig {
     }
 
     /**
-     * Returns the same access for a fabric8 client, which cannot express {@code tls-server-name} or
-     * {@code as-uid}.
+     * Returns the settings for a fabric8 client. Tokens stay current; the client certificate is the
+     * one that is valid now.
      */
-    public Config toFabric8() {
+    public KubernetesClientSettings clientSettings() {
+        return clientSettings(user.credential().certificate());
+    }
+
+    KubernetesClientSettings clientSettings(Optional<IssuedCertificate> certificate) {
         var config =
                 new ConfigBuilder()
                         .withAutoConfigure(false)
                         .withMasterUrl(server.toString())
-                        .withTrustCerts(skipsVerification())
-                        .withDisableHostnameVerification(skipsVerification())
-                        .build();
-        authority.ifPresent(pem -> config.setCaCertData(UserCredentials.base64(pem)));
-        proxy.ifPresent(url -> {
-            config.setHttpProxy(url.toString());
-            config.setHttpsProxy(url.toString());
+                        .withTrustCerts(skipsVerification());
+        authority.ifPresent(pem -> {
+            var _ = Pem.certificates(cluster.toString(), pem);
+            config.withCaCertData(UserCredentials.base64(pem));
         });
-        if (usesTls()) {
-            user.configure(config);
-        }
-        return config;
+        var settings = new KubernetesClientSettings(config.build());
+        settings.intercept("kubeconfig-user", user);
+        settings.configureTransport(http -> http.setVerifyHost(!skipsVerification()));
+        proxy.map(Kubeconfig::proxyOptions)
+                .ifPresent(options ->
+                        settings.configureTransport(http -> http.setProxyOptions(options)));
+        settings.expectServerName(serverName().orElse(server.getHost()));
+        certificate.map(pem -> pem.parse(user.toString())).ifPresent(settings::present);
+        return settings;
     }
 
     UserCredentials user() {
         return user;
     }
 
-    Optional<URI> proxy() {
-        return proxy;
-    }
-
     boolean usesTls() {
         return server.getScheme().equals("https");
     }
 
-    int port() {
-        return portOf(server);
+    private static ProxyOptions proxyOptions(URI url) {
+        var proxy =
+                new ProxyOptions()
+                        .setHost(url.getHost())
+                        .setPort(portOf(url))
+                        .setType(
+                                switch (url.getScheme()) {
+                                    case "http" -> ProxyType.HTTP;
+                                    case "https" -> ProxyType.HTTPS;
+                                    default -> ProxyType.SOCKS5;
+                                });
+        if (url.getUserInfo() != null) {
+            String[] login = url.getUserInfo().split(":", 2);
+            proxy.setUsername(login[0]).setPassword(login.length > 1 ? login[1] : "");
+        }
+        return proxy;
     }
 
-    static int portOf(URI url) {
+    private static int portOf(URI url) {
         return url.getPort() >= 0
                 ? url.getPort()
                 : switch (url.getScheme()) {
@@ -165,15 +218,14 @@ public final class Kubeconfig {
                 };
     }
 
-    boolean skipsVerification() {
+    /** Returns true if {@code insecure-skip-tls-verify} is set. */
+    public boolean skipsVerification() {
         return cluster.fields().path("insecure-skip-tls-verify").asBoolean();
     }
 
-    /** The name that the server's certificate must have. */
-    String serverName() {
-        return cluster.text("tls-server-name").isEmpty()
-                ? server.getHost()
-                : cluster.text("tls-server-name");
+    /** Returns {@code tls-server-name}, the name that the server's certificate must have. */
+    public Optional<String> serverName() {
+        return Optional.of(cluster.text("tls-server-name")).filter(name -> !name.isEmpty());
     }
 
     private URI url(String purpose, String text, List<String> schemes) {

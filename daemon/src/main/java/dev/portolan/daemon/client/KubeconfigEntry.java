@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.portolan.members.connect.KubeconfigReader;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,17 +13,24 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * One named cluster, user or context of a kubeconfig. Its relative paths start at the folder of
- * {@code file}.
+ * A section of a local kubeconfig file, with access to the files that it names. Relative paths
+ * start at the kubeconfig's directory.
  */
-record KubeconfigEntry(Path file, String kind, String name, JsonNode fields) {
-    /** Returns a field's text; empty if it is absent. */
+record KubeconfigEntry(KubeconfigReader.Section section) {
+    Path file() {
+        return Path.of(section.source());
+    }
+
+    JsonNode fields() {
+        return section.fields();
+    }
+
     String text(String field) {
-        return fields.path(field).asText("");
+        return section.text(field);
     }
 
     Path resolve(String path) {
-        return file.toAbsolutePath().resolveSibling(path);
+        return file().toAbsolutePath().resolveSibling(path);
     }
 
     /** Returns the content of {@code FIELD-data}, or of the file that {@code FIELD} names. */
@@ -54,9 +63,8 @@ record KubeconfigEntry(Path file, String kind, String name, JsonNode fields) {
         return new ClientException(this + " " + predicate);
     }
 
-    /** Omits the fields, which hold credentials. */
     @Override
     public String toString() {
-        return file + ": " + kind + " \"" + name + "\"";
+        return section.toString();
     }
 }

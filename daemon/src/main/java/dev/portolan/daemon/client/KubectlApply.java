@@ -15,28 +15,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code kubectl apply -f}, by the requests that kubectl itself sends: looks the kind up by
- * discovery, gets the object, creates it with the last-applied annotation where it does not exist,
- * and else patches it. Fields that a later version of a manifest no longer has are left to kubectl,
- * which can be used on the same objects.
+ * Creates or merge-patches manifests, with the annotation that lets {@code kubectl apply} take them
+ * over. Fields that a manifest no longer has are not removed. Not thread-safe.
  */
 public final class KubectlApply {
     private static final YAMLMapper YAML = new YAMLMapper();
+    private static final String QUERY =
+            "?fieldManager=kubectl-client-side-apply&fieldValidation=Strict";
     private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
     private final ControlClient client;
-    private final Map<String, Kind> kinds = new HashMap<>();
+    private final Map<String, JsonNode> resourcesByKind = new HashMap<>();
 
     public KubectlApply(ControlClient client) {
         this.client = client;
     }
 
-    private record Kind(String plural, boolean namespaced) {}
-
-    /** What happened to one object: {@code deployment/frontend created}. */
-    public record Applied(String object, String verb, List<String> warnings) {}
-
-    /** The objects of a file with one or more YAML documents; empty documents are skipped. */
+    /**
+     * Parses the YAML documents of a file, and skips empty ones. Errors begin with {@code where}.
+     */
     public static List<Document> read(String where, String yaml) {
         List<Document> objects = new ArrayList<>();
         try (MappingIterator<JsonNode> documents =
@@ -53,111 +50,48 @@ public final class KubectlApply {
         } catch (JsonProcessingException e) {
             throw new ClientException(where + ": " + e.getOriginalMessage() + at(e));
         } catch (IOException e) {
-            throw new ClientException(where + " does not read", e);
+            throw new ClientException("cannot read " + where, e);
         }
         return objects;
     }
 
     /**
-     * @throws ClientException with the server's message when an object is refused
+     * Applies one manifest, and returns the server's warnings.
+     *
+     * @throws ClientException with the server's message if it refuses the object
      */
-    public Applied apply(Document manifest) {
-        Kind kind = kind(manifest);
-        String collection = collection(manifest, kind);
-        String path = collection + "/" + manifest.name();
-        String label = kind.plural() + "/" + manifest.name();
-        String configuration = withLastApplied(manifest);
-        ControlClient.Answer existing = client.send("GET", path, "", "");
-        ControlClient.Answer answer;
-        if (existing.status() == 404) {
-            answer =
-                    client.send(
-                            "POST",
-                            collection
-                                    + "?fieldManager=kubectl-client-side-apply&fieldValidation=Strict",
-                            "application/json",
-                            configuration);
-        } else {
-            ControlClient.require(existing, label);
-            answer =
-                    client.send(
-                            "PATCH",
-                            path + "?fieldManager=kubectl-client-side-apply&fieldValidation=Strict",
-                            "application/merge-patch+json",
-                            configuration);
-        }
-        ControlClient.require(answer, label);
-        return new Applied(label, verb(existing, answer), answer.warnings());
-    }
-
-    private static String verb(ControlClient.Answer existing, ControlClient.Answer answer) {
-        if (existing.status() == 404) {
-            return "created";
-        }
-        String before = existing.body().text("metadata", "resourceVersion");
-        return before.equals(answer.body().text("metadata", "resourceVersion"))
-                ? "unchanged"
-                : "configured";
-    }
-
-    private Kind kind(Document manifest) {
+    public List<String> apply(Document manifest) {
         if (manifest.apiVersion().isEmpty()
                 || manifest.kind().isEmpty()
                 || manifest.name().isEmpty()) {
             throw new ClientException("a manifest needs apiVersion, kind and metadata.name");
         }
-        String key = manifest.apiVersion() + " " + manifest.kind();
-        if (!kinds.containsKey(key)) {
-            client.find(root(manifest))
-                    .ifPresent(resources ->
-                            resources
-                                    .items("resources")
-                                    .forEach(resource -> {
-                                        String plural = resource.path("name").asText();
-                                        if (!plural.contains("/")) {
-                                            kinds.put(
-                                                    manifest.apiVersion()
-                                                            + " "
-                                                            + resource.path("kind").asText(),
-                                                    new Kind(
-                                                            plural,
-                                                            resource.path("namespaced")
-                                                                    .asBoolean()));
-                                        }
-                                    }));
-        }
-        Kind kind = kinds.get(key);
-        if (kind == null) {
-            throw new ClientException(
-                    "no matches for kind \""
-                            + manifest.kind()
-                            + "\" in version \""
-                            + manifest.apiVersion()
-                            + "\"");
-        }
-        return kind;
-    }
-
-    private static String root(Document manifest) {
-        return manifest.apiVersion().contains("/")
-                ? "/apis/" + manifest.apiVersion()
-                : "/api/" + manifest.apiVersion();
-    }
-
-    private static String collection(Document manifest, Kind kind) {
+        String root =
+                (manifest.apiVersion().contains("/") ? "/apis/" : "/api/") + manifest.apiVersion();
+        JsonNode resource =
+                resourcesByKind.computeIfAbsent(
+                        root + " " + manifest.kind(), _ -> discover(root, manifest));
         String namespace = manifest.namespace().isNone() ? "default" : manifest.namespace().name();
-        return root(manifest)
-                + (kind.namespaced() ? "/namespaces/" + namespace : "")
-                + "/"
-                + kind.plural();
+        String scope = resource.path("namespaced").asBoolean() ? "/namespaces/" + namespace : "";
+        String plural = resource.path("name").asText();
+        Document annotated =
+                manifest.edit(object ->
+                        object.withObject("/metadata/annotations")
+                                .put(LAST_APPLIED, manifest.toJson() + "\n"));
+        var answer = client.upsert("PATCH", root + scope + "/" + plural, annotated, QUERY);
+        return ControlClient.require(answer, plural + "/" + manifest.name()).warnings();
     }
 
-    private static String withLastApplied(Document manifest) {
-        return manifest.edit(root ->
-                        root.withObject("/metadata")
-                                .withObject("/annotations")
-                                .put(LAST_APPLIED, manifest.toJson() + "\n"))
-                .toJson();
+    private JsonNode discover(String root, Document manifest) {
+        for (JsonNode resource : client.find(root).orElse(Document.empty()).items("resources")) {
+            if (resource.path("kind").asText().equals(manifest.kind())
+                    && !resource.path("name").asText().contains("/")) {
+                return resource;
+            }
+        }
+        throw new ClientException(
+                "no matches for kind \"%s\" in version \"%s\""
+                        .formatted(manifest.kind(), manifest.apiVersion()));
     }
 
     private static String at(JsonProcessingException e) {

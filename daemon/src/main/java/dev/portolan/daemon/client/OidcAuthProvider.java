@@ -1,5 +1,7 @@
 package dev.portolan.daemon.client;
 
+import dev.portolan.members.connect.KubeconfigReader;
+
 import io.fabric8.kubernetes.api.model.AuthProviderConfig;
 import io.fabric8.kubernetes.api.model.NamedContextBuilder;
 import io.fabric8.kubernetes.client.Config;
@@ -50,7 +52,7 @@ final class OidcAuthProvider {
                                 config.getAuthProvider().getConfig().get("id-token")));
     }
 
-    /** Reads the file anew, since kubectl may have used up the refresh token meanwhile. */
+    /** Reads the file again, since kubectl may have used up the refresh token meanwhile. */
     private Config load() {
         var file = KubeConfigUtils.parseConfig(user.file().toFile());
         file.setContexts(
@@ -58,7 +60,7 @@ final class OidcAuthProvider {
                         new NamedContextBuilder()
                                 .withName(CONTEXT)
                                 .withNewContext()
-                                .withUser(user.name())
+                                .withUser(user.section().name())
                                 .endContext()
                                 .build()));
         Config config = Config.empty();
@@ -71,10 +73,11 @@ final class OidcAuthProvider {
         // fabric8 needs the authority inline; an empty one selects the system's.
         var provider =
                 new KubeconfigEntry(
-                        user.file(),
-                        user.kind(),
-                        user.name(),
-                        user.fields().at("/auth-provider/config"));
+                        new KubeconfigReader.Section(
+                                user.section().source(),
+                                "auth-provider",
+                                "oidc",
+                                user.fields().at("/auth-provider/config")));
         settings.put(
                 "idp-certificate-authority-data",
                 UserCredentials.base64(

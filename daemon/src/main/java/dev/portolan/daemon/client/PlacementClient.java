@@ -12,54 +12,42 @@ import dev.portolan.api.grpc.v1.RebalanceResponse;
 import dev.portolan.api.grpc.v1.WhatIfRequest;
 import dev.portolan.api.grpc.v1.WhatIfResponse;
 
-/** Asks the gRPC placement API. Blocking. */
+/**
+ * A blocking, thread-safe client for the gRPC placement API. A call that fails or times out throws
+ * {@link ClientException}.
+ */
 public final class PlacementClient implements AutoCloseable {
     private final GrpcCaller caller;
 
     /**
-     * @param port of the placement API, at the host of the kubeconfig's server
+     * @param port the gRPC port on the host of the kubeconfig's server
      */
     public PlacementClient(Kubeconfig kubeconfig, int port) {
         this.caller = new GrpcCaller(kubeconfig, port);
     }
 
-    /**
-     * @throws ClientException with the server's message when it refuses, or when there is no answer
-     */
     public PlaceResponse place(PlaceRequest request) throws InterruptedException {
         return caller.call(PlacementServiceGrpcClient.Place, request);
     }
 
-    /**
-     * @throws ClientException as {@link #place}
-     */
     public ExplainResponse explain(ExplainRequest request) throws InterruptedException {
         return caller.call(PlacementServiceGrpcClient.Explain, request);
     }
 
-    /**
-     * @throws ClientException as {@link #place}
-     */
     public DrainResponse drain(DrainRequest request) throws InterruptedException {
         return caller.call(PlacementServiceGrpcClient.Drain, request);
     }
 
-    /**
-     * @throws ClientException as {@link #place}
-     */
     public WhatIfResponse whatIf(WhatIfRequest request) throws InterruptedException {
         return caller.call(PlacementServiceGrpcClient.WhatIf, request);
     }
 
-    /**
-     * @throws ClientException as {@link #place}
-     */
     public RebalanceResponse rebalance(RebalanceRequest request) throws InterruptedException {
         return caller.call(PlacementServiceGrpcClient.Rebalance, request);
     }
 
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         caller.close();
     }
 }

@@ -5,25 +5,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.api.security.IssuedCertificate;
-import dev.portolan.model.net.Pem;
 
-import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.http.Interceptor;
 import io.vertx.core.MultiMap;
 
 import java.net.URLEncoder;
 import java.nio.file.Files;
-import java.security.PrivateKey;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The credentials and impersonation of a kubeconfig's user. Files are read anew for each request.
+ * The credentials and impersonation of a kubeconfig's user. Files are read again for each request.
  * Blocking and thread-safe.
  */
-final class UserCredentials {
+final class UserCredentials implements Interceptor {
     /** A bearer token, a client certificate, both or neither. */
     record Credential(Optional<String> token, Optional<IssuedCertificate> certificate) {
         @Override
@@ -33,10 +35,12 @@ final class UserCredentials {
     }
 
     private final KubeconfigEntry user;
+    private final boolean usesTls;
     private final ExecPlugin plugin;
     private final OidcAuthProvider provider;
 
-    UserCredentials(KubeconfigEntry user, KubeconfigEntry cluster) {
+    UserCredentials(KubeconfigEntry user, KubeconfigEntry cluster, boolean usesTls) {
+        this.usesTls = usesTls;
         this.user = user;
         this.plugin = new ExecPlugin(user, cluster);
         this.provider = new OidcAuthProvider(user);
@@ -44,6 +48,10 @@ final class UserCredentials {
 
     /** Returns the current credential. A plugin runs only if the entry holds no other. */
     Credential credential() {
+        if (!usesTls) {
+            // kubectl sends no credentials in clear either.
+            return new Credential(Optional.empty(), Optional.empty());
+        }
         Optional<String> token = staticToken().or(provider::token);
         Optional<IssuedCertificate> certificate =
                 user.dataOrFile("client-certificate")
@@ -76,14 +84,15 @@ final class UserCredentials {
         plugin.invalidate();
     }
 
-    MultiMap headers(Credential credential) {
+    /** Returns the authorization and impersonation headers for one request. */
+    MultiMap headers() {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
-        if (!user.text("username").isEmpty()) {
+        if (usesTls && !user.text("username").isEmpty()) {
             headers.set(
                     "authorization",
                     "Basic " + base64(user.text("username") + ":" + user.text("password")));
         }
-        credential.token().ifPresent(token -> headers.set("authorization", "Bearer " + token));
+        credential().token().ifPresent(token -> headers.set("authorization", "Bearer " + token));
         Map.of("as", "impersonate-user", "as-uid", "impersonate-uid")
                 .forEach((field, header) -> {
                     if (!user.text(field).isEmpty()) {
@@ -97,29 +106,18 @@ final class UserCredentials {
         return headers;
     }
 
-    void configure(Config config) {
-        Credential credential = credential();
-        if (credential.token().isPresent()) {
-            config.setOauthTokenProvider(() -> credential().token().orElse(""));
+    @Override
+    public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
+        headers().forEach(header -> builder.header(header.getKey(), header.getValue()));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> afterFailure(
+            BasicBuilder builder, HttpResponse<?> response, RequestTags tags) {
+        if (response.code() == 401) {
+            invalidate();
         }
-        credential
-                .certificate()
-                .ifPresent(pem -> {
-                    config.setClientCertData(base64(pem.certificatePem()));
-                    PrivateKey key = Pem.privateKey(user.toString(), pem.privateKeyPem());
-                    config.setClientKeyData(base64(Pem.of(key)));
-                    config.setClientKeyAlgo(key.getAlgorithm());
-                });
-        if (!user.text("username").isEmpty()) {
-            config.setUsername(user.text("username"));
-            config.setPassword(user.text("password"));
-        }
-        if (!user.text("as").isEmpty()) {
-            config.setImpersonateUsername(user.text("as"));
-            config.setImpersonateGroups(
-                    texts(user.fields().path("as-groups")).toArray(String[]::new));
-            config.setImpersonateExtras(extras());
-        }
+        return CompletableFuture.completedFuture(false);
     }
 
     private Map<String, List<String>> extras() {

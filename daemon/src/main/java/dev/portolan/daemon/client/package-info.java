@@ -1,6 +1,6 @@
 /**
- * The command line's way into a running control cluster: a kubeconfig, the Kubernetes API over
- * HTTPS, and kubectl's apply.
+ * The command line's clients for the Kubernetes and gRPC APIs. They run on fabric8's HTTP client,
+ * and add the kubeconfig features that it lacks compared to kubectl.
  */
 @NullMarked
 package dev.portolan.daemon.client;

@@ -1,12 +1,14 @@
 package dev.portolan.daemon.cluster;
 
+import dev.portolan.daemon.client.ClientException;
+import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.dns.kubernetes.ClusterAccess;
+import dev.portolan.members.connect.KubernetesClientSettings;
+import dev.portolan.model.net.TlsIdentity;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClientFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Vertx;
 
@@ -50,29 +52,14 @@ final class ClusterClients {
      * @throws IllegalArgumentException saying what is missing for this access
      */
     KubernetesClient open(ClusterAccess access) {
-        Config config =
-                new ConfigBuilder(config(access))
-                        .withRequestTimeout((int) REQUEST_TIMEOUT.toMillis())
-                        .withConnectionTimeout((int) REQUEST_TIMEOUT.toMillis())
-                        .withRequestRetryBackoffLimit(0)
-                        .withOnlyHttpWatches(true)
-                        .withUserAgent("portolan-dns")
-                        .build();
-        return new KubernetesClientBuilder()
-                .withConfig(config)
-                .withHttpClientFactory(new Vertx5HttpClientFactory(vertx.get()))
-                .withHttpClientBuilderConsumer(http ->
-                        http.addOrReplaceInterceptor(
-                                RequestMetrics.NAME, new RequestMetrics(registry)))
-                .build();
-    }
-
-    private Config config(ClusterAccess access) {
-        return switch (access) {
-            case ClusterAccess.InCluster _ -> inCluster();
-            case ClusterAccess.Endpoint endpoint -> endpoint(endpoint);
-            case ClusterAccess.KubeconfigFile file -> kubeconfig(file);
-        };
+        KubernetesClientSettings settings =
+                switch (access) {
+                    case ClusterAccess.InCluster _ -> new KubernetesClientSettings(inCluster());
+                    case ClusterAccess.Endpoint endpoint -> endpoint(endpoint);
+                    case ClusterAccess.KubeconfigFile file -> kubeconfig(file);
+                };
+        settings.intercept(RequestMetrics.NAME, new RequestMetrics(registry));
+        return settings.clientBuilder(vertx.get(), REQUEST_TIMEOUT, "portolan-dns").build();
     }
 
     private Config inCluster() {
@@ -94,25 +81,27 @@ final class ClusterClients {
                 .build();
     }
 
-    private static Config endpoint(ClusterAccess.Endpoint endpoint) {
+    private static KubernetesClientSettings endpoint(ClusterAccess.Endpoint endpoint) {
         var config = new ConfigBuilder().withAutoConfigure(false).withMasterUrl(endpoint.url());
+        endpoint.files().ifPresent(files -> config.withCaCertFile(files.authority().toString()));
+        var settings = new KubernetesClientSettings(config.build());
         endpoint.files()
-                .ifPresent(files ->
-                        config.withCaCertFile(files.authority().toString())
-                                .withClientCertFile(files.certificate().toString())
-                                .withClientKeyFile(files.key().toString())
-                                .withClientKeyAlgo(
-                                        read(files.key()).contains("BEGIN EC ") ? "EC" : "RSA"));
-        return config.build();
+                .map(files ->
+                        TlsIdentity.parse(
+                                files.certificate() + " with " + files.key(),
+                                read(files.certificate()),
+                                read(files.key())))
+                .ifPresent(settings::present);
+        return settings;
     }
 
-    private static Config kubeconfig(ClusterAccess.KubeconfigFile file) {
-        if (!Files.isReadable(file.path())) {
-            throw new IllegalArgumentException("cannot read the kubeconfig " + file.path());
+    private KubernetesClientSettings kubeconfig(ClusterAccess.KubeconfigFile file) {
+        try {
+            return Kubeconfig.find(file.path().toString(), file.context(), environment)
+                    .clientSettings();
+        } catch (ClientException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
-        return file.context().isEmpty()
-                ? Config.fromKubeconfig(file.path().toFile())
-                : Config.fromKubeconfig(file.context(), file.path().toFile());
     }
 
     private static String read(Path file) {

@@ -9,6 +9,7 @@ import dev.portolan.members.agent.KubernetesAgentApi;
 import dev.portolan.members.agent.MemberAgent;
 import dev.portolan.members.agent.PeerProbe;
 import dev.portolan.members.connect.Futures;
+import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberClients;
 import dev.portolan.members.connect.MemberConnection;
 import dev.portolan.members.pull.PullAgent;
@@ -99,7 +100,9 @@ public final class AgentCommand implements Callable<Integer> {
         InstantSource clock = InstantSource.system();
         MemberClients clients = lifecycle.add("clients", new MemberClients(TIMEOUT));
         Vertx vertx = clients.vertx();
-        var connection = new MemberConnection(member, clients.open(inCluster), TIMEOUT);
+        var connection =
+                new MemberConnection(
+                        member, clients.open(new KubernetesClientSettings(inCluster)), TIMEOUT);
         var api = new KubernetesAgentApi(connection);
         Optional<PullAgent> pull =
                 controlNodes.isEmpty()

@@ -198,7 +198,7 @@ public final class Demo implements AutoCloseable {
     }
 
     private void apply(KubectlApply kubectl, Document object) {
-        kubectl.apply(object).warnings().forEach(warning -> narrator.show("Warning: " + warning));
+        kubectl.apply(object).forEach(warning -> narrator.show("Warning: " + warning));
     }
 
     /**

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
 import dev.portolan.members.apply.TemplateTypes;
+import dev.portolan.members.connect.KubernetesClientSettings;
 import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberApi;
 import dev.portolan.members.connect.MemberClients;
@@ -17,7 +18,6 @@ import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 
 import java.nio.file.Files;
@@ -40,8 +40,13 @@ public final class ClusterClient implements AutoCloseable {
 
     private final MemberClients clients = new MemberClients(TIMEOUT);
     private final MemberConnection connection;
+    private final Optional<String> serverName;
 
-    private ClusterClient(ClusterName name, Function<MemberClients, KubernetesClient> open) {
+    private ClusterClient(
+            ClusterName name,
+            Optional<String> serverName,
+            Function<MemberClients, KubernetesClient> open) {
+        this.serverName = serverName;
         connection = new MemberConnection(name, open.apply(clients), TIMEOUT);
     }
 
@@ -56,14 +61,16 @@ public final class ClusterClient implements AutoCloseable {
         if (!Files.isReadable(file)) {
             throw new ClientException("--member-kubeconfig: cannot read " + file);
         }
-        Config config =
-                Kubeconfig.find(file.toString(), context.orElse(""), System.getenv()).toFabric8();
-        return new ClusterClient(name, clients -> clients.open(config));
+        Kubeconfig config = Kubeconfig.find(file.toString(), context.orElse(""), System.getenv());
+        KubernetesClientSettings settings = config.clientSettings();
+        return new ClusterClient(name, config.serverName(), clients -> clients.open(settings));
     }
 
     static ClusterClient fromSecret(ClusterName name, MemberAccess access) {
         return new ClusterClient(
-                name, clients -> clients.open(access.endpoint(), access.credentials()));
+                name,
+                access.credentials().serverName(),
+                clients -> clients.open(access.endpoint(), access.credentials()));
     }
 
     MemberConnection connection() {
@@ -79,6 +86,11 @@ public final class ClusterClient implements AutoCloseable {
     Optional<String> authority() {
         return Optional.ofNullable(connection.client().getConfiguration().getCaCertData())
                 .map(data -> new String(Base64.getMimeDecoder().decode(data), UTF_8));
+    }
+
+    /** Returns the kubeconfig's {@code tls-server-name}. */
+    Optional<String> serverName() {
+        return serverName;
     }
 
     Optional<Document> get(ResourceKey key) {

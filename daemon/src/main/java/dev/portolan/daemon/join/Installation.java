@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * @param federation the UID of the federation
  * @param controlNodes the API URLs of the control nodes, as the member reaches them
- * @param controlAuthority the control cluster's certificate authority, PEM
+ * @param controlAuthority the control cluster's certificate authority, PEM; empty for the system's
  * @param chosenResolvers empty if the control nodes answer DNS
  * @param skipDns true if the user configures the cluster DNS
  */

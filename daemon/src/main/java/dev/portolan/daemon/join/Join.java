@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberToken;
 import dev.portolan.members.connect.SecretKeys;
 import dev.portolan.members.connect.TokenRenewal;
@@ -173,6 +174,7 @@ public final class Join {
                                         cluster.connection(), TokenRenewal.LIFETIME, registry.now())
                                 .secretValues());
         cluster.authority().ifPresent(pem -> values.put(MemberToken.AUTHORITY_KEY, pem));
+        cluster.serverName().ifPresent(name -> values.put(MemberAccess.SERVER_NAME_KEY, name));
         registry.replace(SecretKeys.create(MemberRegistry.secretOf(installation.member()), values));
     }
 

@@ -117,6 +117,12 @@ final class JoinPlanner {
                 options.image
                         .or(() -> facts.installed().map(Installation::image))
                         .orElse(JoinOptions.DEFAULT_IMAGE);
+        if (mode() == ConnectionMode.Pull && control.skipsVerification()) {
+            throw new ClientException(
+                    "an agent in pull mode must verify the control cluster; replace"
+                            + " insecure-skip-tls-verify in your kubeconfig with"
+                            + " certificate-authority");
+        }
         return new Installation(
                 name,
                 facts.federation(),
@@ -124,11 +130,8 @@ final class JoinPlanner {
                 image,
                 nodes,
                 control.authority()
-                        .orElseThrow(() ->
-                                new ClientException(
-                                        "the agent needs the control cluster's certificate"
-                                                + " authority; set certificate-authority in your"
-                                                + " kubeconfig")),
+                        .or(() -> previous().map(Installation::controlAuthority))
+                        .orElse(""),
                 resolvers,
                 options.skipDns
                         .or(() -> facts.installed().map(Installation::skipDns))

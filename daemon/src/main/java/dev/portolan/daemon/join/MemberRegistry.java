@@ -108,12 +108,12 @@ public final class MemberRegistry {
 
     /** Creates an object, or sets its fields in the existing one. */
     void merge(Document object) {
-        write("PATCH", "application/merge-patch+json", object, "");
+        write("PATCH", object, "");
     }
 
     /** Creates an object, or replaces the existing one. */
     void replace(Document object) {
-        write("PUT", "application/json", object, "");
+        write("PUT", object, "");
     }
 
     void delete(ResourceKey key) {
@@ -130,21 +130,13 @@ public final class MemberRegistry {
 
     /** Lets the control cluster validate an object without storing it. */
     void validate(Document object) {
-        write("PATCH", "application/merge-patch+json", object, "?dryRun=All");
+        write("PATCH", object, "?dryRun=All");
     }
 
-    private void write(String method, String contentType, Document object, String query) {
+    private void write(String method, Document object, String query) {
         ResourceKey key = ClusterClient.keyOf(object);
         ControlClient.Answer answer =
-                control.send(method, path(key) + query, contentType, object.toJson());
-        if (answer.status() == 404) {
-            answer =
-                    control.send(
-                            "POST",
-                            path(key.type(), key.namespace(), "") + query,
-                            "application/json",
-                            object.toJson());
-        }
+                control.upsert(method, path(key.type(), key.namespace(), ""), object, query);
         ControlClient.require(answer, "write " + key);
     }
 

@@ -62,14 +62,16 @@ class KubeconfigTest {
 
         assertThatThrownBy(() -> Kubeconfig.parse("my.yaml", yaml))
                 .isInstanceOf(ClientException.class)
-                .hasMessage("my.yaml: has no context named \"other\"");
+                .hasMessage("my.yaml: has no context named \"other\"; it has [portolan]");
     }
 
     @Test
     void saysAtWhichLineItIsNoYamlWithoutQuotingIt() {
         assertThatThrownBy(() -> Kubeconfig.parse("my.yaml", "a: b\ntoken: [secret"))
                 .isInstanceOf(ClientException.class)
-                .hasMessage("my.yaml is not a kubeconfig, line 2: no YAML");
+                .hasMessage(
+                        "my.yaml, line 2, column 15 is not YAML: expected ',' or ']', but got"
+                                + " <stream end>");
     }
 
     @Test

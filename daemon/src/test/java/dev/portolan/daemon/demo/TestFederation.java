@@ -199,7 +199,7 @@ public final class TestFederation implements AutoCloseable {
         KubectlApply kubectl = new KubectlApply(client);
         List<String> warnings = new ArrayList<>();
         for (Document manifest : manifests) {
-            warnings.addAll(kubectl.apply(in(namespace, manifest)).warnings());
+            warnings.addAll(kubectl.apply(in(namespace, manifest)));
         }
         return warnings;
     }

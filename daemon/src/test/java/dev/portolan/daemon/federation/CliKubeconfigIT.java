@@ -1,13 +1,13 @@
 package dev.portolan.daemon.federation;
 
-import dev.portolan.model.net.PemException;
+import static dev.portolan.model.fixture.ClusterFixture.aCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.portolan.api.security.CertificateAuthority;
-import dev.portolan.api.security.CertificateAuthorityException;
 import dev.portolan.api.security.IssuedCertificate;
 import dev.portolan.daemon.Lifecycle;
 import dev.portolan.daemon.PortolanNode;
@@ -15,15 +15,20 @@ import dev.portolan.daemon.client.BackupClient;
 import dev.portolan.daemon.client.ClientException;
 import dev.portolan.daemon.client.ControlClient;
 import dev.portolan.daemon.client.Kubeconfig;
+import dev.portolan.members.connect.MemberAccess;
 import dev.portolan.members.connect.MemberClients;
+import dev.portolan.members.connect.SecretKeys;
 import dev.portolan.model.fixture.ExternalPrograms;
+import dev.portolan.model.net.PemException;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Json;
+import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServer;
-import io.vertx.core.net.NetClient;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,13 +40,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Each kubeconfig must make kubectl, the HTTP client and the gRPC client the same user, or fail for
@@ -51,7 +56,7 @@ import java.util.Map;
 class CliKubeconfigIT {
     private static final String REFUSED = "refused";
     private static final String REVIEWS = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
-    private static final String REVIEW =
+    static final String REVIEW =
             "{\"apiVersion\":\"authentication.k8s.io/v1\",\"kind\":\"SelfSubjectReview\"}";
     private static final Lifecycle LIFECYCLE = new Lifecycle();
 
@@ -75,7 +80,11 @@ class CliKubeconfigIT {
                         folder.resolve("named.pem"),
                         named.certificatePem() + named.privateKeyPem());
         String tls = "  tls: {certificate: '%1$s', key: '%1$s'}".formatted(both);
-node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls, vertx, LIFECYCLE).node();writeCredentials();
+        node =
+                ConfiguredNode.startWithOidc(
+                                folder, issuer, "usernamePrefix: 'o:'", tls, vertx, LIFECYCLE)
+                        .node();
+        writeCredentials();
         variables =
                 Map.of(
                         "$OWN",
@@ -89,7 +98,7 @@ node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls,
                         "$EXPIRED",
                         issuer.token("'exp': 1000"),
                         "$PROXY",
-                        "127.0.0.1:" + proxy(vertx).actualPort(),
+                        "127.0.0.1:" + LoopbackProxy.start(vertx).actualPort(),
                         "$EXEC",
                         "apiVersion: client.authentication.k8s.io/v1, interactiveMode: Never,"
                             + " provideClusterInfo: true, command: ./plugin, env: [{name: SUFFIX,"
@@ -161,42 +170,6 @@ node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls,
         assertThat(process.waitFor()).as(output).isZero();
     }
 
-    /**
-     * Tunnels every host to loopback, and answers other requests with their path and credentials.
-     */
-    private static HttpServer proxy(Vertx vertx) {
-        NetClient client = vertx.createNetClient();
-        return vertx.createHttpServer()
-                .requestHandler(request -> {
-                    if (!request.method().equals(HttpMethod.CONNECT)) {
-                        request.response()
-                                .putHeader("content-type", "application/json")
-                                .end(
-                                        Document.parse(REVIEW)
-                                                .edit(root ->
-                                                        root.withObject("/status/userInfo")
-                                                                .put(
-                                                                        "username",
-                                                                        request.path()
-                                                                                + " "
-                                                                                + request.getHeader(
-                                                                                        "authorization")))
-                                                .toJson());
-                        return;
-                    }
-                    request.pause();
-                    client.connect(URI.create("//" + request.uri()).getPort(), "127.0.0.1")
-                            .onSuccess(server ->
-                                    request.toNetSocket()
-                                            .onSuccess(caller -> {
-                                                caller.pipeTo(server);
-                                                server.pipeTo(caller);
-                                            }));
-                })
-                .listen(0, "127.0.0.1")
-                .await();
-    }
-
     @AfterAll
     static void close() {
         LIFECYCLE.close();
@@ -237,23 +210,35 @@ node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls,
 
         assertThat(throughHttp(file, "")).startsWith(expected);
         assertThat(throughGrpc(file)).startsWith(expected);
+        assertThat(
+                        asMember(clients ->
+                                clients.open(Kubeconfig.find(file, Map.of()).clientSettings())))
+                .startsWith(expected);
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "pkcs1 | client-certificate: pkcs1.crt, client-key: pkcs1.key",
-                "sec1 | exec: {$EXEC, args: [cert]}",
-                "pkcs8 | client-certificate: pkcs8.crt, client-key: pkcs8.key",
-                "bob | token: of-a-test, as: bob"
-            })
-    void handsCredentialsToTheClientForMembers(String name, String user) throws Exception {
-        var access = Kubeconfig.find(write("$OWN", user), Map.of());
-        try (var clients = new MemberClients(Duration.ofSeconds(30));
-                var client = clients.open(access.toFabric8())) {
-            assertThat(client.raw(REVIEWS, "POST", REVIEW)).contains(name);
-        }
+    @CsvSource({"api.example.org, corporate, ed", "wrong.test, pki, refused"})
+    void theDaemonVerifiesAMembersServerName(String name, String authority, String expected)
+            throws Exception {
+        String ca = Files.readString(folder.resolve(authority + "/ca.crt"));
+        String certificate = Files.readString(folder.resolve("ed.crt"));
+        String key = Files.readString(folder.resolve("ed.key"));
+        var values =
+                Map.of(
+                        "ca.crt",
+                        ca,
+                        "tls.crt",
+                        certificate,
+                        "tls.key",
+                        key,
+                        "tls-server-name",
+                        name);
+        var member = aCluster("fra").withEndpoint(node.api().url()).build();
+        var secret = new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "fra");
+        var access = MemberAccess.of(member.spec(), SecretKeys.create(secret, values));
+
+        assertThat(asMember(clients -> clients.open(access.endpoint(), access.credentials())))
+                .startsWith(expected);
     }
 
     @ParameterizedTest
@@ -270,6 +255,28 @@ node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls,
                 .contains(refreshToken)
                 .doesNotContain(variables.get("$EXPIRED"));
         assertThat(throughKubectl(file, "")).isEqualTo("o:refreshed");
+    }
+
+    @Test
+    void runsThePluginAgainAfterARefusalAndPresentsItsNewCertificate() throws Exception {
+        writeExecCredential("changing.json", Map.of("token", "revoked"));
+        String file = write("$OWN", "exec: {$EXEC, args: [changing]}");
+        try (var http = new ControlClient(Kubeconfig.find(file, Map.of()));
+                var grpc = new BackupClient(Kubeconfig.find(file, Map.of()), node.grpc().port())) {
+            assertThat(http.send("POST", REVIEWS, "application/json", REVIEW).status())
+                    .isEqualTo(401);
+            assertThatThrownBy(() -> grpc.write(OutputStream.nullOutputStream(), _ -> {}))
+                    .isInstanceOf(ClientException.class);
+
+            Files.write(
+                    folder.resolve("changing.json"),
+                    Files.readAllBytes(folder.resolve("cert.json")));
+
+            assertThat(http.send("POST", REVIEWS, "application/json", REVIEW).body().toJson())
+                    .contains("sec1");
+            assertThatThrownBy(() -> grpc.write(OutputStream.nullOutputStream(), _ -> {}))
+                    .hasMessageStartingWith("sec1");
+        }
     }
 
     @Test
@@ -298,10 +305,14 @@ node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls,
 
     @Test
     void keepsTheServersPathAndSendsNoTokenWithoutTls() throws Exception {
-        String file = write("server: 'http://$PROXY/clusters/one/'", "token: $ANN");
+        String file =
+                write("server: 'http://$PROXY/clusters/one/'", "token: $ANN, as: bob, as-uid: u7");
 
         assertThat(throughHttp(file, ""))
-                .isEqualTo("/clusters/one" + REVIEWS + " null")
+                .isEqualTo("/clusters/one" + REVIEWS + " null u7")
+                .isEqualTo(
+                        asMember(clients ->
+                                clients.open(Kubeconfig.find(file, Map.of()).clientSettings())))
                 .isEqualTo(throughKubectl(file, ""));
     }
 
@@ -340,6 +351,16 @@ node = ConfiguredNode.startWithOidc(folder, issuer, "usernamePrefix: 'o:'", tls,
                     .body()
                     .text("status", "userInfo", "username");
         } catch (ClientException | PemException e) {
+            return REFUSED + ": " + e.getMessage();
+        }
+    }
+
+    private static String asMember(Function<MemberClients, KubernetesClient> open) {
+        try (var clients = new MemberClients(Duration.ofSeconds(30));
+                var client = open.apply(clients)) {
+            return Document.parse(client.raw(REVIEWS, "POST", REVIEW))
+                    .text("status", "userInfo", "username");
+        } catch (ClientException | PemException | KubernetesClientException e) {
             return REFUSED + ": " + e.getMessage();
         }
     }

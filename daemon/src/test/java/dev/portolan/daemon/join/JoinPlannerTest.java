@@ -62,6 +62,21 @@ class JoinPlannerTest {
     }
 
     @Test
+    void onlyPullModeNeedsAVerifiedControlCluster() {
+        String yaml =
+                "{current-context: c, contexts: [{name: c, context: {cluster: c}}], clusters:"
+                    + " [{name: c, cluster: {server: 'https://192.0.2.1', insecure-skip-tls-verify:"
+                    + " %s}}]}";
+        var systemRoots = Kubeconfig.parse("kubeconfig", yaml.formatted(false));
+        var insecure = Kubeconfig.parse("kubeconfig", yaml.formatted(true));
+
+        assertThat(plan("--mode=Pull").installation(systemRoots).controlAuthority()).isEmpty();
+        assertThat(plan("--mode=Push").installation(insecure).controlAuthority()).isEmpty();
+        assertThatThrownBy(() -> plan("--mode=Pull").installation(insecure))
+                .hasMessageContaining("must verify");
+    }
+
+    @Test
     void aSecondJoinKeepsTheSettingsOfTheFirst() {
         Installation first =
                 plan(

@@ -1,8 +1,7 @@
 package dev.portolan.members.connect;
 
-import dev.portolan.model.net.Pem;
-
 import dev.portolan.model.cluster.MemberCluster;
+import dev.portolan.model.net.Pem;
 import dev.portolan.model.resource.Document;
 
 import java.net.URI;
@@ -16,6 +15,9 @@ import java.util.Optional;
  * kubeconfig} alone. Pure.
  */
 public record MemberAccess(String endpoint, MemberCredentials credentials) {
+    /** The Secret's optional key for the name in the server's certificate. */
+    public static final String SERVER_NAME_KEY = "tls-server-name";
+
     private static final String KUBECONFIG = "kubeconfig";
     private static final String TOKEN = "token";
     private static final String CERTIFICATE = "tls.crt";
@@ -92,11 +94,15 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
                         authority,
                         token,
                         certificate.map(crt ->
-                                new MemberCredentials.ClientCertificate(crt, key.orElseThrow()))));
+                                new MemberCredentials.ClientCertificate(crt, key.orElseThrow())),
+                        Optional.empty(),
+                        keys.value(SERVER_NAME_KEY)
+                                .map(String::strip)
+                                .filter(name -> !name.isEmpty())));
     }
 
     private static MemberAccess fromKubeconfig(String endpoint, SecretKeys keys) {
-        List<String> others = keys.present(TOKEN, CERTIFICATE, KEY, AUTHORITY);
+        List<String> others = keys.present(TOKEN, CERTIFICATE, KEY, AUTHORITY, SERVER_NAME_KEY);
         if (!others.isEmpty()) {
             throw new IllegalArgumentException(
                     keys.where(KUBECONFIG)

@@ -1,19 +1,16 @@
 package dev.portolan.members.connect;
 
+import dev.portolan.model.net.TlsIdentity;
+
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClientFactory;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.http.PoolOptions;
-import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.internal.VertxInternal;
-import io.vertx.ext.web.client.WebClientOptions;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +49,7 @@ public final class MemberClients implements AutoCloseable {
     private final KubernetesSerialization serialization = untypedSerialization();
     private final Vertx vertx;
     private final ExecutorService tasks;
-    private final Vertx5HttpClientFactory factory;
+
     private final Duration requestTimeout;
 
     public MemberClients(Duration requestTimeout) {
@@ -71,7 +68,6 @@ public final class MemberClients implements AutoCloseable {
         tasks =
                 Executors.newThreadPerTaskExecutor(
                         Thread.ofVirtual().name("member-client-", 0).factory());
-        factory = new Http2Factory(vertx, requestTimeout.multipliedBy(SILENT_REQUESTS));
     }
 
     /** The shared Vert.x, for other connections that end with the clients. */
@@ -81,7 +77,7 @@ public final class MemberClients implements AutoCloseable {
 
     /** Returns a client for one member; the caller closes it. Nothing is sent yet. */
     public KubernetesClient open(String endpoint, MemberCredentials credentials) {
-        return open(config(endpoint, credentials).build());
+        return open(config(endpoint, credentials).build(), credentials);
     }
 
     /** Returns a client whose connections pass through a tunnel. */
@@ -91,34 +87,41 @@ public final class MemberClients implements AutoCloseable {
                         .withHttpsProxy("http://127.0.0.1:" + proxy.port())
                         .withProxyUsername(proxy.user())
                         .withProxyPassword(proxy.password())
-                        .build());
+                        .build(),
+                credentials);
+    }
+
+    private KubernetesClient open(Config config, MemberCredentials credentials) {
+        var settings = new KubernetesClientSettings(config);
+        credentials
+                .client()
+                .map(client ->
+                        TlsIdentity.parse(
+                                "the client certificate", client.certificate(), client.key()))
+                .ifPresent(settings::present);
+        credentials.serverName().ifPresent(settings::expectServerName);
+        return open(settings);
     }
 
     /**
      * Returns a client for a local configuration: a user's kubeconfig, or a pod's ServiceAccount.
      * It may read files and run credential plugins, so it must never come from a stored object.
      */
-    public KubernetesClient open(Config local) {
+    public KubernetesClient open(KubernetesClientSettings local) {
         return open(local, MEMORY_PER_MEMBER_BYTES);
     }
 
-    KubernetesClient open(Config local, long budgetBytes) {
-        Config config =
-                new ConfigBuilder(local)
-                        .withConnectionTimeout((int) requestTimeout.toMillis())
-                        .withRequestTimeout((int) requestTimeout.toMillis())
-                        .withRequestRetryBackoffLimit(0)
-                        .withWatchReconnectInterval(200)
-                        .withOnlyHttpWatches(true)
-                        .withUserAgent("portolan")
-                        .build();
-        return new KubernetesClientBuilder()
-                .withConfig(config)
+    KubernetesClient open(KubernetesClientSettings settings, long budgetBytes) {
+        int silenceSeconds = (int) requestTimeout.multipliedBy(SILENT_REQUESTS).toSeconds();
+        settings.configureTransport(http ->
+                http.setProtocolVersion(HttpVersion.HTTP_2)
+                        .setUseAlpn(true)
+                        .setReadIdleTimeout(silenceSeconds)
+                        .setIdleTimeoutUnit(TimeUnit.SECONDS));
+        settings.intercept("response-budget", new ResponseBudget(budgetBytes));
+        settings.config().setWatchReconnectInterval(200);
+        return settings.clientBuilder(vertx, requestTimeout, "portolan")
                 .withKubernetesSerialization(serialization)
-                .withHttpClientFactory(factory)
-                .withHttpClientBuilderConsumer(http ->
-                        http.addOrReplaceInterceptor(
-                                "response-budget", new ResponseBudget(budgetBytes)))
                 .withTaskExecutor(tasks)
                 .build();
     }
@@ -131,12 +134,6 @@ public final class MemberClients implements AutoCloseable {
                 .login()
                 .ifPresent(
                         login -> config.withUsername(login.user()).withPassword(login.password()));
-        credentials
-                .client()
-                .ifPresent(client ->
-                        config.withClientCertData(Base64Text.encode(client.certificate()))
-                                .withClientKeyData(Base64Text.encode(client.key()))
-                                .withClientKeyAlgo(client.keyAlgorithm()));
         return config;
     }
 
@@ -159,26 +156,6 @@ public final class MemberClients implements AutoCloseable {
             vertx.close().await(CLOSING.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             LOG.warn("event=member-clients-close-slow waitedSeconds={}", CLOSING.toSeconds());
-        }
-    }
-
-    private static final class Http2Factory extends Vertx5HttpClientFactory {
-
-        private final Duration silence;
-
-        Http2Factory(Vertx vertx, Duration silence) {
-            super(vertx);
-            this.silence = silence;
-        }
-
-        @Override
-        protected void additionalConfig(
-                WebClientOptions http, WebSocketClientOptions webSocket, PoolOptions pool) {
-            http.setProtocolVersion(HttpVersion.HTTP_2)
-                    .setUseAlpn(true)
-                    .setReadIdleTimeout((int) silence.toSeconds())
-                    .setIdleTimeoutUnit(TimeUnit.SECONDS);
-            pool.setHttp2MaxSize(1);
         }
     }
 }

@@ -1,7 +1,5 @@
 package dev.portolan.members.connect;
 
-import dev.portolan.model.net.Pem;
-
 import java.util.Optional;
 
 /**
@@ -9,26 +7,24 @@ import java.util.Optional;
  * and password, and the authority that signed the server's certificate. All PEM.
  *
  * @param authority empty where the system's authorities are to be trusted
+ * @param serverName the name in the server's certificate; empty for the endpoint's host
  */
 public record MemberCredentials(
         Optional<String> authority,
         Optional<String> token,
         Optional<ClientCertificate> client,
-        Optional<Login> login) {
+        Optional<Login> login,
+        Optional<String> serverName) {
     /** Without a login. */
     public MemberCredentials(
             Optional<String> authority,
             Optional<String> token,
             Optional<ClientCertificate> client) {
-        this(authority, token, client, Optional.empty());
+        this(authority, token, client, Optional.empty(), Optional.empty());
     }
 
     /** A certificate and its private key, PEM. */
     public record ClientCertificate(String certificate, String key) {
-        /** {@code RSA} or {@code EC}. */
-        String keyAlgorithm() {
-            return Pem.privateKey("the client key", key).getAlgorithm();}
-
         @Override
         public String toString() {
             return "ClientCertificate[key not shown]";

@@ -1,109 +1,166 @@
 package dev.portolan.members.connect;
 
-import io.fabric8.kubernetes.api.model.AuthInfo;
-import io.fabric8.kubernetes.api.model.Cluster;
-import io.fabric8.kubernetes.api.model.Config;
-import io.fabric8.kubernetes.api.model.Context;
-import io.fabric8.kubernetes.api.model.NamedAuthInfo;
-import io.fabric8.kubernetes.api.model.NamedCluster;
-import io.fabric8.kubernetes.api.model.NamedContext;
+import dev.portolan.members.connect.KubeconfigReader.Section;
+import dev.portolan.members.connect.MemberCredentials.ClientCertificate;
+import dev.portolan.members.connect.MemberCredentials.Login;
+import dev.portolan.model.net.Pem;
 
-import org.jspecify.annotations.Nullable;
-
-import java.util.LinkedHashMap;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 
 /**
- * What a kubeconfig's current context, or its only one, says about one API: where it is and what
- * opens it. Everything has to stand in the text itself: files, programs and proxies belong to the
- * machine that it was written on and are refused by name. Pure.
+ * The server and credentials of a kubeconfig in a Secret, from its current or only context. The
+ * kubeconfig must be self-contained: files, plugins and proxies are refused. Pure.
  *
- * @param server the API's URL, perhaps with a path
+ * @param server the API server's URL, which may have a path
  */
 record MemberKubeconfig(String server, MemberCredentials credentials) {
+    private static final String USE_A_TOKEN =
+            ": put the token of a ServiceAccount there, or client-certificate-data and"
+                    + " client-key-data";
+
     /**
-     * Reads a kubeconfig, YAML or JSON.
+     * Reads a kubeconfig in YAML or JSON.
      *
-     * @param where begins every message
-     * @throws IllegalArgumentException saying what is wrong and what would be right; quotes no
+     * @throws IllegalArgumentException with a message that begins with {@code where} and quotes no
      *     credential
      */
     static MemberKubeconfig read(String where, String text) {
-        KubeconfigPlace place = new KubeconfigPlace(where);
-        Config config = KubeconfigText.parse(where, text);
-        Map<String, Context> contexts =
-                named(config.getContexts(), NamedContext::getName, NamedContext::getContext);
-        String chosen = chosenContext(place, config, contexts);
-        Context context = find(place, "current-context names context", chosen, contexts);
-        String from = "context \"" + chosen + "\" names ";
-
-        String clusterName = KubeconfigPlace.text(context.getCluster()).orElse("");
-        Map<String, Cluster> clusters =
-                named(config.getClusters(), NamedCluster::getName, NamedCluster::getCluster);
-        KubeconfigCluster cluster =
-                new KubeconfigCluster(
-                        place.in("cluster \"" + clusterName + "\""),
-                        find(place, from + "cluster", clusterName, clusters));
-
-        String userName = KubeconfigPlace.text(context.getUser()).orElse("");
-        Map<String, AuthInfo> users =
-                named(config.getUsers(), NamedAuthInfo::getName, NamedAuthInfo::getUser);
-        KubeconfigUser user =
-                new KubeconfigUser(
-                        place.in("user \"" + userName + "\""),
-                        find(place, from + "user", userName, users));
-        return new MemberKubeconfig(cluster.server(), user.credentials(cluster.authority()));
-    }
-
-    private static String chosenContext(
-            KubeconfigPlace place, Config config, Map<String, Context> contexts) {
-        Optional<String> current = KubeconfigPlace.text(config.getCurrentContext());
-        if (current.isPresent()) {
-            return current.get();
-        }
-        if (contexts.isEmpty()) {
-            throw place.invalid("has no contexts: it needs one that names a cluster and a user");
-        }
-        if (contexts.size() > 1) {
-            throw place.invalid("has no current-context: set it to one of " + list(contexts));
-        }
-        return contexts.keySet().iterator().next();
-    }
-
-    private static <T> T find(
-            KubeconfigPlace place, String what, String name, Map<String, T> among) {
-        T found = among.get(name);
-        if (found == null) {
-            String others = among.isEmpty() ? "there is none" : "there is " + list(among);
+        var reader = new KubeconfigReader().add(where, text);
+        Section context =
+                reader.require(
+                        "context", reader.currentContext().orElseGet(() -> onlyContext(reader)));
+        Section cluster = reader.require("cluster", context.text("cluster"));
+        Section user = reader.require("user", context.text("user"));
+        String server = serverOf(cluster);
+        refuseUnsupportedFields(cluster, user);
+        var credentials =
+                new MemberCredentials(
+                        pem(cluster, "certificate-authority", Pem::certificates),
+                        inline(user, "token", "tokenFile"),
+                        clientCertificate(user),
+                        login(user),
+                        text(cluster, "tls-server-name"));
+        if (credentials.token().isEmpty()
+                && credentials.client().isEmpty()
+                && credentials.login().isEmpty()) {
             throw new IllegalArgumentException(
-                    place.field(what) + " \"" + name + "\", which is not in it; " + others);
+                    user
+                            + " has no credentials: it needs a token, or client-certificate-data"
+                            + " and client-key-data, or username and password");
         }
-        return found;
+        if (credentials.token().isPresent() && credentials.login().isPresent()) {
+            throw new IllegalArgumentException(user + " has a token and a password: remove one");
+        }
+        return new MemberKubeconfig(server, credentials);
     }
 
-    private static String list(Map<String, ?> named) {
-        return String.join(", ", named.keySet());
+    private static String onlyContext(KubeconfigReader reader) {
+        List<String> names = reader.names("context");
+        if (names.size() == 1) {
+            return names.getFirst();
+        }
+        throw new IllegalArgumentException(
+                reader
+                        + (names.isEmpty()
+                                ? " has no contexts: it needs one that names a cluster and a user"
+                                : " has no current-context: set it to one of "
+                                        + String.join(", ", names)));
     }
 
-    /** The entries by name, in their order; the first of a name counts, as kubectl has it. */
-    private static <E, T> Map<String, T> named(
-            @Nullable List<E> entries,
-            Function<E, @Nullable String> name,
-            Function<E, @Nullable T> content) {
-        Map<String, T> named = new LinkedHashMap<>();
-        for (E entry : entries == null ? List.<E>of() : entries) {
-            if (Objects.nonNull(entry)) {
-                String key = name.apply(entry);
-                T value = content.apply(entry);
-                if (key != null && value != null) {
-                    named.putIfAbsent(key, value);
-                }
-            }
+    private static String serverOf(Section cluster) {
+        return text(cluster, "server")
+                .filter(MemberKubeconfig::isServerUrl)
+                .orElseThrow(() ->
+                        invalid(cluster, "server", "must be a URL such as https://10.0.0.1:6443"));
+    }
+
+    private static boolean isServerUrl(String server) {
+        try {
+            URI url = new URI(server);
+            return server.matches("(?i)https?://[^?#]+")
+                    && url.getHost() != null
+                    && url.getUserInfo() == null;
+        } catch (URISyntaxException e) {
+            return false;
         }
-        return named;
+    }
+
+    private static void refuseUnsupportedFields(Section cluster, Section user) {
+        if (cluster.fields().path("insecure-skip-tls-verify").asBoolean()) {
+            throw invalid(
+                    cluster,
+                    "insecure-skip-tls-verify",
+                    "would send the credentials to any server: set certificate-authority-data");
+        }
+        refuse(cluster, "proxy-url", "is not supported: members are reached directly");
+        refuse(user, "exec", "names a program of another machine" + USE_A_TOKEN);
+        refuse(user, "auth-provider", "names a login of another machine" + USE_A_TOKEN);
+        for (String field : List.of("as", "as-uid", "as-groups", "as-user-extra")) {
+            refuse(user, field, "is not supported: use the impersonated user's own credentials");
+        }
+    }
+
+    private static Optional<ClientCertificate> clientCertificate(Section user) {
+        Optional<String> certificate = pem(user, "client-certificate", Pem::certificates);
+        Optional<String> key = pem(user, "client-key", Pem::privateKey);
+        if (certificate.isPresent() != key.isPresent()) {
+            throw new IllegalArgumentException(
+                    user + " needs both client-certificate-data and client-key-data, or neither");
+        }
+        return certificate.map(pem -> new ClientCertificate(pem, key.orElseThrow()));
+    }
+
+    private static Optional<Login> login(Section user) {
+        Optional<String> name = text(user, "username");
+        if (name.isPresent() != user.fields().hasNonNull("password")) {
+            throw new IllegalArgumentException(
+                    user + " needs both username and password, or neither");
+        }
+        return name.map(login -> new Login(login, user.text("password")));
+    }
+
+    /** Returns the decoded {@code FIELD-data}, once {@code parser} has accepted it. */
+    private static Optional<String> pem(
+            Section section, String field, BiConsumer<String, String> parser) {
+        String where = section + ": " + field + "-data";
+        Optional<String> pem =
+                inline(section, field + "-data", field).map(data -> Base64Text.decode(where, data));
+        pem.ifPresent(text -> parser.accept(where, text));
+        return pem;
+    }
+
+    /** Returns an inline value. A file name is ignored beside it, and refused without it. */
+    private static Optional<String> inline(Section section, String field, String fileField) {
+        Optional<String> value = text(section, field);
+        if (value.isEmpty()) {
+            refuse(
+                    section,
+                    fileField,
+                    "names a file of another machine: put its content into "
+                            + field
+                            + "; kubectl config view --raw --flatten does so for certificates");
+        }
+        return value;
+    }
+
+    private static Optional<String> text(Section section, String field) {
+        if (section.fields().path(field).isContainerNode()) {
+            throw invalid(section, field, "must be a string");
+        }
+        return Optional.of(section.text(field).strip()).filter(text -> !text.isEmpty());
+    }
+
+    private static void refuse(Section section, String field, String reason) {
+        if (!section.fields().path(field).isEmpty() || !section.text(field).isBlank()) {
+            throw invalid(section, field, reason);
+        }
+    }
+
+    private static IllegalArgumentException invalid(Section section, String field, String reason) {
+        return new IllegalArgumentException(section + ": " + field + " " + reason);
     }
 }

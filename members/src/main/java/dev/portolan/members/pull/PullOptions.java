@@ -11,7 +11,7 @@ import java.util.List;
  * The two sides that an agent in pull mode connects.
  *
  * @param controlNodes the API URLs of the control nodes, or of a TCP load balancer before them
- * @param controlAuthority the control cluster's certificate authority, PEM
+ * @param controlAuthority the control cluster's certificate authority, PEM; empty for the system's
  * @param apiServer the member's API server, the only destination of a tunnel
  * @param memberAuthority the certificate authority of that server, PEM
  */
@@ -25,11 +25,12 @@ public record PullOptions(
         return https.getPort() < 0 ? 443 : https.getPort();
     }
 
-    /** Returns new TLS options that trust only the control cluster. */
+    /** Returns new TLS options that verify the control cluster. */
     ClientSSLOptions controlTls() {
-        return new ClientSSLOptions()
-                .setHostnameVerificationAlgorithm("HTTPS")
-                .setTrustOptions(
+        var tls = new ClientSSLOptions().setHostnameVerificationAlgorithm("HTTPS");
+        return controlAuthority.isBlank()
+                ? tls
+                : tls.setTrustOptions(
                         new PemTrustOptions().addCertValue(Buffer.buffer(controlAuthority)));
     }
 }

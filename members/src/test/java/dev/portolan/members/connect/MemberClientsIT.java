@@ -36,7 +36,8 @@ class MemberClientsIT {
                                         Optional.empty(),
                                         Optional.empty(),
                                         Optional.empty(),
-                                        Optional.of(login))))
+                                        Optional.of(login),
+                                        Optional.empty())))
                 .isEqualTo("Basic " + Base64Text.encode("admin:swordfish"));
     }
 

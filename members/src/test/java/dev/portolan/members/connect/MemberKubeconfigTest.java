@@ -53,6 +53,15 @@ class MemberKubeconfigTest {
     }
 
     @Test
+    void readsTheServerName() {
+        assertThat(
+                        read(single("server: https://10.0.0.1, tls-server-name: fra", "token: a"))
+                                .credentials()
+                                .serverName())
+                .contains("fra");
+    }
+
+    @Test
     void readsANameAndAPassword() {
         MemberKubeconfig read =
                 read(
@@ -78,9 +87,10 @@ class MemberKubeconfigTest {
                     no cert      | client-certificate-data: YWJj, client-key-data: YWJj   | : client-certificate-data: holds no PEM certificate
                     no key       | client-certificate-data: %CRT%, client-key-data: YWJj  | : client-key-data: has no private key in PEM without a passphrase
                     not base64   | client-certificate-data: a, client-key-data: YWJj      | : client-certificate-data: is not base64
+                    wrong shape  | token: [secret]                                        | : token must be a string
                     no password  | username: admin                                        |  needs both username and password, or neither
-                    too much     | token: a, username: b, password: c                     |  has a token and a password: leave one of them
-                    another self | token: a, as: root                                     | : as is not supported: put the credentials of the user there who is to act
+                    too much     | token: a, username: b, password: c                     |  has a token and a password: remove one
+                    another self | token: a, as: root                                     | : as is not supported: use the impersonated
                     nothing      | `tokn: secret`                                         |  has no credentials: it needs a token,
                     """)
     void refusesAUserThatCannotWorkHere(String what, String user, String message) {
@@ -95,20 +105,18 @@ class MemberKubeconfigTest {
             delimiter = '|',
             textBlock =
                     """
-                    no server    | certificate-authority: /a.crt                                  | has no server: set it to the member's API, as https://10.0.0.1:6443
-                    no scheme    | server: '10.0.0.1:6443'                                        | server must be a URL as https://10.0.0.1:6443 and no more
-                    a login      | server: 'https://me:secret@10.0.0.1:6443'                      | server must be a URL as https://10.0.0.1:6443 and no more
+                    no server    | certificate-authority: /a.crt                                  | server must be a URL
+                    no scheme    | server: '10.0.0.1:6443'                                        | server must be a URL such as https://10.0.0.1:6443
+                    a login      | server: 'https://me:secret@10.0.0.1:6443'                      | server must be a URL such as https://10.0.0.1:6443
                     a file       | server: https://10.0.0.1, certificate-authority: /a.crt        | certificate-authority names a file of another machine
                     not a cert   | server: https://10.0.0.1, certificate-authority-data: YWJj     | certificate-authority-data: holds no PEM certificate
-                    anybody      | server: https://10.0.0.1, insecure-skip-tls-verify: true       | insecure-skip-tls-verify would give the credentials to whoever answers
+                    anybody      | server: https://10.0.0.1, insecure-skip-tls-verify: true       | insecure-skip-tls-verify would send the credentials to any server
                     a proxy      | server: https://10.0.0.1, proxy-url: 'http://10.0.0.2:3128'    | proxy-url is not supported: members are reached directly
-                    another name | server: https://10.0.0.1, tls-server-name: fra                 | tls-server-name is not supported: server must have a name
                     """)
     void refusesAClusterThatCannotBeReachedAsItSays(String what, String cluster, String message) {
-        String sign = message.startsWith("has") ? " " : ": ";
+
         assertInvalid(
-                single(cluster, "token: secret"),
-                "key kubeconfig: cluster \"fra\"" + sign + message);
+                single(cluster, "token: secret"), "key kubeconfig: cluster \"fra\": " + message);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -119,20 +127,19 @@ class MemberKubeconfigTest {
                     """
                     no contexts       | {}                                                              | has no contexts
                     several           | {contexts: [%CTX%, {name: b, context: {}}]}                     | has no current-context: set it to one of fra, b
-                    a missing context | {current-context: x, contexts: [%CTX%]}                         | : current-context names context "x", which is not in it; there is fra
-                    a missing cluster | {contexts: [%CTX%], users: [{name: me, user: {}}]}              | : context "fra" names cluster "fra", which is not in it; there is none
-                    a missing user    | {contexts: [%CTX%], clusters: [{name: fra, cluster: {}}]}       | : context "fra" names user "me", which is not in it; there is none
-                    empty entries     | {contexts: [%CTX%, null], clusters: null}                       | : context "fra" names cluster "fra"
+                    a missing context | {current-context: x, contexts: [%CTX%]}                         | : has no context named "x"; it has [fra]
+                    a missing cluster | {contexts: [%CTX%], users: [{name: me, user: {}}]}              | : has no cluster named "fra"
+                    a missing user    | {contexts: [%CTX%], clusters: [{name: fra, cluster: {}}]}       | : has no user named "me"
+                    empty entries     | {contexts: [%CTX%, null], clusters: null}                       | : has no cluster named "fra"
                     a broken line     | {users: [{name: me, user: {token: secret}}                      | , line 1, column
                     a percent sign    | {users: [{name: me, user: {token: %secret}}]}                   | , line 1, column 35 is not YAML: found character
-                    a key twice       | {users: [{name: me, user: {token: secret, token: secret}}]}     | , line 1, column 43 is not YAML
+                    a cycle           | &a {users: [*a]}                                                | is too large once its aliases are expanded
                     an alias          | {users: [{name: me, user: {token: *secret}}]}                   | , line 1, column 35 is not YAML
                     a tag             | {users: [{name: me, user: {token: !!secret x}}]}                | , line 1, column 35 is not YAML
                     a handle          | {users: [{name: me, user: {token: !secret!x x}}]}               | , line 1, column 35 is not YAML
-                    a wrong shape     | {users: [{name: me, user: {token: [secret]}}]}                  | , field users[0].user.token is not what a kubeconfig has there
                     text              | secret                                                          | is not a kubeconfig: must be a mapping
-                    nothing           | ''                                                              | is not a kubeconfig: must be a mapping
-                    two documents     | {a: b} --- {token: secret}                                      | is not YAML
+                    nothing           | ''                                                              | has no contexts
+                    two documents     | {a: b} --- {token: secret}                                      | , line 1, column 18 is not YAML
                     a pod             | {kind: Pod, contexts: [%CTX%]}                                  | is not a kubeconfig: kind is Pod, not Config
                     """)
     void saysWhereATextIsNoKubeconfigAndNeverWhatStandsThere(

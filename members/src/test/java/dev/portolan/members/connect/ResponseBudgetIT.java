@@ -66,7 +66,9 @@ class ResponseBudgetIT {
                         .build();
         member =
                 new MemberConnection(
-                        new ClusterName("fra"), clients.open(config, 1 << 20), TIMEOUT);
+                        new ClusterName("fra"),
+                        clients.open(new KubernetesClientSettings(config), 1 << 20),
+                        TIMEOUT);
     }
 
     @AfterAll

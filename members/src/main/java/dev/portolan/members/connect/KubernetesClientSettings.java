@@ -1,0 +1,109 @@
+package dev.portolan.members.connect;
+
+import dev.portolan.model.net.TlsIdentity;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.Interceptor;
+import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClient;
+import io.fabric8.kubernetes.client.vertx5.Vertx5HttpClientFactory;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.WebSocketClientOptions;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.ext.web.client.WebClientOptions;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * A fabric8 configuration, and the connection settings that it cannot express. Every Kubernetes
+ * client is built from one. Mutable, and for one client.
+ */
+public final class KubernetesClientSettings {
+    private final Config config;
+    private final List<Consumer<HttpClientOptions>> transport = new ArrayList<>();
+    private final Map<String, Interceptor> interceptors = new LinkedHashMap<>();
+
+    public KubernetesClientSettings(Config config) {
+        this.config = config;
+    }
+
+    /** Presents a client certificate. Unlike fabric8's own key loader, this supports Ed25519. */
+    public void present(TlsIdentity identity) {
+        KeyCertOptions keys = KeyCertOptions.wrap(identity.keyManagers());
+        configureTransport(http -> http.setKeyCertOptions(keys));
+    }
+
+    /** Uses this name for SNI and certificate verification, instead of the URL's host. */
+    public void expectServerName(String name) {
+        String host = URI.create(config.getMasterUrl()).getHost();
+        configureTransport(
+                http -> http.setSslEngineOptions(new ServerNameEngineOptions(host, name)));
+    }
+
+    /** Adds a change to Vert.x's options, which applies after fabric8 has set them. */
+    public void configureTransport(Consumer<HttpClientOptions> change) {
+        transport.add(change);
+    }
+
+    /** Adds an interceptor, or replaces the one of that name. */
+    public void intercept(String name, Interceptor interceptor) {
+        interceptors.put(name, interceptor);
+    }
+
+    /** Returns a builder for a client that does not retry requests, and watches over HTTP. */
+    public KubernetesClientBuilder clientBuilder(Vertx vertx, Duration timeout, String userAgent) {
+        return new KubernetesClientBuilder()
+                .withConfig(complete(timeout, userAgent))
+                .withHttpClientFactory(new HttpFactory(vertx));
+    }
+
+    /** Returns only the HTTP layer, which starts without loading fabric8's typed model. */
+    public Vertx5HttpClient<?> openHttp(Vertx vertx, Duration timeout, String userAgent) {
+        return (Vertx5HttpClient<?>)
+                new HttpFactory(vertx).newBuilder(complete(timeout, userAgent)).build();
+    }
+
+    Config config() {
+        return config;
+    }
+
+    private Config complete(Duration timeout, String userAgent) {
+        return new ConfigBuilder(config)
+                .withConnectionTimeout((int) timeout.toMillis())
+                .withRequestTimeout((int) timeout.toMillis())
+                .withRequestRetryBackoffLimit(0)
+                .withOnlyHttpWatches(true)
+                .withUserAgent(userAgent)
+                .build();
+    }
+
+    private final class HttpFactory extends Vertx5HttpClientFactory {
+        HttpFactory(Vertx vertx) {
+            super(vertx);
+        }
+
+        @Override
+        public HttpClient.Builder newBuilder(Config complete) {
+            HttpClient.Builder builder = super.newBuilder(complete);
+            interceptors.forEach(builder::addOrReplaceInterceptor);
+            return builder;
+        }
+
+        @Override
+        protected void additionalConfig(
+                WebClientOptions http, WebSocketClientOptions webSocket, PoolOptions pool) {
+            transport.forEach(change -> change.accept(http));
+            pool.setHttp2MaxSize(1);
+        }
+    }
+}
