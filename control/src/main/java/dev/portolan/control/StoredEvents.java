@@ -131,6 +131,9 @@ final class StoredEvents implements EventSink, AutoCloseable {
                 return;
             }
             bySubject.keySet().forEach(subject -> warn(subject, String.valueOf(e.getMessage())));
+        } catch (RuntimeException e) {
+            LOG.error("event=batch-failed size={}", batch.size(), e);
+            bySubject.forEach(this::writeAlone);
         }
     }
 
@@ -140,7 +143,7 @@ final class StoredEvents implements EventSink, AutoCloseable {
             if (!isWritten(Map.of(subject, occurrences))) {
                 warn(subject, "somebody else writes it");
             }
-        } catch (StoreException e) {
+        } catch (RuntimeException e) {
             warn(subject, String.valueOf(e.getMessage()));
         }
     }
@@ -182,6 +185,9 @@ final class StoredEvents implements EventSink, AutoCloseable {
                 store.list(ResourceType.EVENTS, Namespace.NONE, ReadLevel.LOCAL).items();
         long added = writes.values().stream().filter(Write.Create.class::isInstance).count();
         int excess = Math.clamp(all.size() + added - QUOTA, 0, MAX_DELETES);
+        if (excess == 0) {
+            return List.of();
+        }
         Map<Namespace, Deque<StoredObject>> byNamespace = new TreeMap<>();
         all.stream()
                 .filter(event -> !writes.containsKey(event.key()))

@@ -180,7 +180,8 @@ public final class CatalogBuilder {
         if (nextStep.isPresent() && now.isBefore(nextStep.get())) {
             return view.at();
         }
-        nextStep = Optional.of(slowStart.nextStep(lastBegan, now));
+        // A start time in the future must not postpone the steps of other members.
+        nextStep = Optional.of(slowStart.nextStep(lastBegan.isAfter(now) ? now : lastBegan, now));
         return now;
     }
 
@@ -199,6 +200,7 @@ public final class CatalogBuilder {
 
     private void putReport(StoredObject object) {
         MemberService service = MemberService.read(object.content());
+        service.spec().servingSince().ifPresent(this::began);
         ServiceName name = new ServiceName(service.namespace(), service.spec().service());
         ClusterName cluster = service.spec().cluster();
         ResourceKey key = object.key();
@@ -208,7 +210,6 @@ public final class CatalogBuilder {
         } else if (oddlyNamed.containsKey(key)) {
             removeReport(key, object.revision());
         }
-        service.spec().servingSince().ifPresent(this::began);
         services.report(name, Report.of(object.created(), service.spec()), object.revision());
     }
 

@@ -24,7 +24,9 @@ import java.util.function.Supplier;
  */
 public final class CatalogImage {
     /** The number of this form. Another one has another number, and this one is still read. */
-    private static final int FORMAT = 2;
+    private static final int FORMAT = 3;
+
+    private static final int UNSEEDED_FORMAT = 2;
 
     private CatalogImage() {}
 
@@ -53,7 +55,7 @@ public final class CatalogImage {
     public static ServiceCatalog read(Supplier<byte[]> parts) {
         RecordReader head = RecordReader.of(parts.get());
         long format = head.readNumber();
-        if (format != FORMAT) {
+        if (format != FORMAT && format != UNSEEDED_FORMAT) {
             throw new IllegalArgumentException(
                     "a catalogue in form " + format + "; this version reads " + FORMAT);
         }

@@ -1,7 +1,6 @@
 package dev.portolan.discovery;
 
 import dev.portolan.discovery.table.RecordReader;
-import dev.portolan.discovery.table.RecordTable;
 import dev.portolan.discovery.table.RecordWriter;
 import dev.portolan.discovery.table.TableBuilder;
 import dev.portolan.model.cluster.ClusterName;
@@ -168,7 +167,7 @@ final class ServiceFold {
         }
         count(service.namespace(), before.isFound(), after.isFound());
         pointers.change(
-                RecordTable.hash(key),
+                services.hash(key),
                 addresses(before.reports(), after.reports()),
                 addresses(after.reports(), before.reports()));
     }

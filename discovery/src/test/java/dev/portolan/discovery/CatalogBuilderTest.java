@@ -35,6 +35,22 @@ class CatalogBuilderTest {
     private long revision;
 
     @Test
+    void aStartTimeInTheFutureDoesNotFreezeOtherMembers() {
+        builder = new CatalogBuilder(new SlowStart(Duration.ofSeconds(90)));
+        Instant back = Instant.parse("2026-01-02T00:00:00Z");
+        put(ResourceType.SERVICE_EXPORTS, export());
+        put(ResourceType.MEMBER_SERVICES, serving("fra"));
+        put(ResourceType.MEMBER_SERVICES, serving("dub"));
+        put(ResourceType.MEMBER_CLUSTERS, member("fra", "True"));
+        put(ResourceType.MEMBER_CLUSTERS, member("dub", "True", back));
+        put(
+                ResourceType.MEMBER_CLUSTERS,
+                member("sin", "True", Instant.parse("9000-01-01T00:00:00Z")));
+        assertThat(shares(back)).containsExactly(1, SlowStart.FULL);
+        assertThat(shares(back.plusSeconds(90))).containsExactly(SlowStart.FULL, SlowStart.FULL);
+    }
+
+    @Test
     void aServiceNeedsAnExportAndAMemberThatHasIt() {
         put(ResourceType.MEMBER_SERVICES, service("fra", "\"clusterIps\":[\"10.41.0.9\"]"));
         assertThat(build().find(CART)).isEmpty();

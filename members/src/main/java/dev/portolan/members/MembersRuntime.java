@@ -160,6 +160,8 @@ public final class MembersRuntime implements AutoCloseable {
                     "event=members-not-refreshed reason={} message=\"{}\"",
                     e.reason(),
                     e.getMessage());
+        } catch (RuntimeException | StackOverflowError e) {
+            LOG.error("event=members-not-refreshed", e);
         }
     }
 

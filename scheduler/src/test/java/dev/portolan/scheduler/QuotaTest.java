@@ -37,6 +37,11 @@ final class QuotaTest {
     }
 
     @Test
+    void aWorkloadScaledToZeroIgnoresPerClusterQuotas() {
+        assertThat(decide(web(0).limitedTo("4", "cpu", "0", "fra"), evenly()).unplaced()).isZero();
+    }
+
+    @Test
     void placesWhatTheQuotaLeavesAndSaysWhatHoldsBackTheRest() {
         Plan plan = decide(web(3).limitedTo("16", "requests.cpu", "12"), evenly());
 

@@ -51,7 +51,12 @@ final class QuotaGrowth implements Admission {
             return asked.equals(PodRequest.of(before))
                     ? Review.CLEAN
                     : new Review(refusals(input, quotas, asked), List.of());
-        } catch (DocumentException | IllegalArgumentException | ArithmeticException e) {
+        } catch (ArithmeticException e) {
+            return Review.refused(
+                    Cause.invalid(
+                            FIELD,
+                            "the requests are too large to count against the namespace's quotas"));
+        } catch (DocumentException | IllegalArgumentException e) {
             // What cannot be read is told by the checks and loops whose matter it is.
             return Review.CLEAN;
         }

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -39,6 +39,8 @@ import javax.net.ssl.SSLSocket;
 public final class PeerTransport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
     private static final Duration GREETING = Duration.ofSeconds(5);
+    private static final Duration HANDSHAKE_DEADLINE = Duration.ofSeconds(10);
+    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(250);
 
     /** How long a caller that is turned away may go on. */
     private static final Duration HEARING_OUT = Duration.ofMillis(500);
@@ -54,7 +56,11 @@ public final class PeerTransport implements AutoCloseable {
     private final Set<PeerConnection> incoming = ConcurrentHashMap.newKeySet();
     private final Map<NodeName, Flow> flows = new ConcurrentHashMap<>();
 
-    private final Semaphore strangers = new Semaphore(STRANGERS);
+    private final PendingHandshakes strangers =
+            new PendingHandshakes(
+                    STRANGERS,
+                    CompletableFuture.delayedExecutor(
+                            HANDSHAKE_DEADLINE.toMillis(), TimeUnit.MILLISECONDS));
     private final @Nullable Listening listening;
     private volatile boolean closed;
 
@@ -296,7 +302,7 @@ public final class PeerTransport implements AutoCloseable {
         while (!closed) {
             try {
                 Socket socket = here.listener().accept();
-                if (strangers.tryAcquire()) {
+                if (strangers.tryAcquire(socket, socket.getInetAddress())) {
                     Thread.ofVirtual().name("peers-greet").start(() -> welcome(socket, here));
                 } else {
                     socket.close();
@@ -304,6 +310,7 @@ public final class PeerTransport implements AutoCloseable {
             } catch (IOException e) {
                 if (!closed) {
                     LOG.warn("peers=accepting", e);
+                    LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
                 }
             }
         }
@@ -333,7 +340,7 @@ public final class PeerTransport implements AutoCloseable {
             }
             turnAway(socket);
         } finally {
-            strangers.release();
+            strangers.release(socket);
         }
     }
 

@@ -12,6 +12,7 @@ package dev.portolan.control.state;
  *   <li>a plan is committed only if the PlacementQuotas of its namespace have room for what it adds
  *   <li>the watch history and the remembered results of requests are bounded by their size in
  *       memory
+ *   <li>the watch history also counts the versions that its changes replaced
  * </ol>
  *
  * <p>The quota check evaluates CEL, so a library upgrade that changes a result or a cost limit
@@ -22,9 +23,10 @@ public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
     public static final FeatureLevel OPENED_CLIENTS = new FeatureLevel(2);
     public static final FeatureLevel PLACEMENT_QUOTAS = new FeatureLevel(3);
     public static final FeatureLevel BOUNDED_MEMORY = new FeatureLevel(4);
+    public static final FeatureLevel PREVIOUS_VERSIONS = new FeatureLevel(5);
 
     /** The highest that this version knows. */
-    public static final FeatureLevel NEWEST = BOUNDED_MEMORY;
+    public static final FeatureLevel NEWEST = PREVIOUS_VERSIONS;
 
     public FeatureLevel {
         if (value < 1) {

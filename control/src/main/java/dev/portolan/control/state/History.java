@@ -14,26 +14,36 @@ import java.util.List;
  * @param floor changes after this revision are all known
  * @param bytes about how much the changes' objects take
  * @param memoryBytes the same by {@code Document.memoryBytes}
+ * @param retainedBytes as {@code memoryBytes}, with the larger of each change's two versions
  */
-record History(Timeline<Change> changes, Revision floor, long bytes, long memoryBytes) {
+record History(
+        Timeline<Change> changes,
+        Revision floor,
+        long bytes,
+        long memoryBytes,
+        long retainedBytes) {
     private static final int PER_EVENT = 256;
 
     static final History EMPTY = at(Revision.ZERO);
 
     /** Says what is needed to drop the event without a look at it: it is long out of the cache. */
-    record Change(WatchEvent event, long revision, long weight, long memoryBytes) {
+    record Change(
+            WatchEvent event, long revision, long weight, long memoryBytes, long retainedBytes) {
         static Change of(WatchEvent event) {
+            long current = event.object().content().memoryBytes();
+            long previous = event.previous().orElse(event.object()).content().memoryBytes();
             return new Change(
                     event,
                     event.revision().value(),
                     PER_EVENT + event.object().content().weight(),
-                    PER_EVENT + event.object().content().memoryBytes());
+                    PER_EVENT + current,
+                    PER_EVENT + Math.max(current, previous));
         }
     }
 
     /** No changes after {@code floor} are known. */
     static History at(Revision floor) {
-        return new History(Timeline.empty(), floor, 0, 0);
+        return new History(Timeline.empty(), floor, 0, 0, 0);
     }
 
     /** With a newer change, and without the oldest ones beyond the limits. */
@@ -43,7 +53,8 @@ record History(Timeline<Change> changes, Revision floor, long bytes, long memory
                         changes.with(change.revision(), change),
                         floor,
                         bytes + change.weight(),
-                        memoryBytes + change.memoryBytes())
+                        memoryBytes + change.memoryBytes(),
+                        retainedBytes + change.retainedBytes())
                 .within(limits);
     }
 
@@ -54,32 +65,40 @@ record History(Timeline<Change> changes, Revision floor, long bytes, long memory
     History with(WatchEvent event, Agreement agreement) {
         Limits limits = agreement.limits();
         History next = with(event, limits);
+        long maxRetainedBytes =
+                agreement.level().includes(FeatureLevel.PREVIOUS_VERSIONS)
+                        ? limits.historyBytes()
+                        : Long.MAX_VALUE;
         return agreement.level().includes(FeatureLevel.BOUNDED_MEMORY)
-                ? next.within(limits, limits.historyBytes())
+                ? next.within(limits, limits.historyBytes(), maxRetainedBytes)
                 : next;
     }
 
     History within(Limits limits) {
-        return within(limits, Long.MAX_VALUE);
+        return within(limits, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    private History within(Limits limits, long maxMemoryBytes) {
+    private History within(Limits limits, long maxMemoryBytes, long maxRetainedBytes) {
+        long retainedLeft = retainedBytes;
         long memoryLeft = memoryBytes;
         Timeline<Change> kept = changes;
         long from = floor.value();
         long left = bytes;
         while (kept.size() > limits.historyChanges()
-                || ((left > limits.historyBytes() || memoryLeft > maxMemoryBytes)
+                || ((left > limits.historyBytes()
+                                || memoryLeft > maxMemoryBytes
+                                || retainedLeft > maxRetainedBytes)
                         && kept.size() > 1)) {
             Change oldest = kept.first().orElseThrow();
             kept = kept.after(oldest.revision());
             from = oldest.revision();
             left -= oldest.weight();
             memoryLeft -= oldest.memoryBytes();
+            retainedLeft -= oldest.retainedBytes();
         }
         return kept.size() == changes.size()
                 ? this
-                : new History(kept, new Revision(from), left, memoryLeft);
+                : new History(kept, new Revision(from), left, memoryLeft, retainedLeft);
     }
 
     boolean reaches(Revision from) {

@@ -41,7 +41,7 @@ record Ledger(
     static final Ledger EMPTY =
             new Ledger(SortedTree.empty(), SortedTree.empty(), SortedTree.empty(), Quotas.EMPTY);
 
-    /** Amounts beyond this (a pebibyte) are cut, so that sums never overflow. */
+    /** Amounts beyond this (a pebibyte) are cut, so that 8,191 of them fit a long. */
     private static final long LARGEST = 1L << 50;
 
     /**
@@ -148,8 +148,8 @@ record Ledger(
      */
     ResourceVector freeFor(ResourceKey placement, ClusterName cluster) {
         ResourceVector own = claims.get(placement).orElse(Claims.NONE).claimedOn(cluster);
-        ResourceVector others = totals.get(cluster).orElse(ResourceVector.ZERO).minus(own);
-        return offers.get(cluster).orElse(ResourceVector.ZERO).minus(others);
+        ResourceVector total = totals.get(cluster).orElse(ResourceVector.ZERO);
+        return offers.get(cluster).orElse(ResourceVector.ZERO).replaceTerm(total, own);
     }
 
     private Ledger withOffer(ResourceKey key, @Nullable StoredObject after) {
@@ -175,8 +175,7 @@ record Ledger(
             ResourceVector total =
                     sums.get(cluster)
                             .orElse(ResourceVector.ZERO)
-                            .minus(before.claimedOn(cluster))
-                            .plus(now.claimedOn(cluster));
+                            .replaceTerm(before.claimedOn(cluster), now.claimedOn(cluster));
             sums =
                     total.equals(ResourceVector.ZERO)
                             ? sums.remove(cluster)

@@ -43,14 +43,13 @@ record Quotas(
                 ResourceVector sum =
                         sums.get(cluster)
                                 .orElse(ResourceVector.ZERO)
-                                .minus(before.reservedOn(cluster))
-                                .plus(now.reservedOn(cluster));
+                                .replaceTerm(before.reservedOn(cluster), now.reservedOn(cluster));
                 sums =
                         sum.equals(ResourceVector.ZERO)
                                 ? sums.remove(cluster)
                                 : sums.put(cluster, sum);
             }
-            return new Sums(inAll.minus(before.reservedInAll()).plus(now.reservedInAll()), sums);
+            return new Sums(inAll.replaceTerm(before.reservedInAll(), now.reservedInAll()), sums);
         }
     }
 

@@ -146,7 +146,7 @@ final class Watch implements Subscription {
         try {
             List<WatchEvent> batch = next();
             while (!batch.isEmpty()) {
-                listener.onEvents(batch);
+                deliver(batch);
                 batch = next();
             }
             StoreException reason = reasonToTell();
@@ -158,6 +158,17 @@ final class Watch implements Subscription {
         } catch (RuntimeException e) {
             LOG.error("watch=closed from={} cause=\"its listener failed\"", from, e);
             close();
+        }
+    }
+
+    /** Ends the watch if the listener throws, so that its owner lists again. */
+    private void deliver(List<WatchEvent> batch) {
+        try {
+            listener.onEvents(batch);
+        } catch (RuntimeException | StackOverflowError e) {
+            LOG.error("watch=ended from={} cause=\"its listener failed\"", from, e);
+            end(new StoreException(Reason.EXPIRED, "the watcher failed: list, and watch again", e));
+            onClosed.accept(this);
         }
     }
 

@@ -3,12 +3,16 @@ package dev.portolan.control.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.portolan.model.resource.Document;
+import dev.portolan.model.resource.Revision;
+import dev.portolan.model.resource.StoredObject;
+import dev.portolan.model.resource.WatchEvent;
 import dev.portolan.model.resource.Write;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.Optional;
 
 final class BoundedMemoryTest {
     /** Takes a million bytes as JSON, six times its weight. */
@@ -52,5 +56,32 @@ final class BoundedMemoryTest {
         assertThat(remembered.results().size()).isEqualTo(results);
         assertThat(remembered.floor()).isEqualTo(20 - results);
         assertThat(state.usage().in(StateFixtures.SHOP).objects()).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 20", "5, 4"})
+    void historyCountsReplacedVersionsFromLevelFive(int level, int changes) {
+        var agreement =
+                new Agreement(
+                        new FeatureLevel(level),
+                        SortedTree.empty(),
+                        Limits.INITIAL.withHistoryBytes(4 << 20));
+        History history = History.EMPTY;
+        for (int i = 1; i <= 20; i++) {
+            var large =
+                    new StoredObject(
+                            StateFixtures.workloadKey("w" + i),
+                            new Revision(i),
+                            new Revision(i),
+                            ESCAPED);
+            var revision = new Revision(20L + i);
+            var small = new StoredObject(large.key(), revision, revision, Document.empty());
+            history =
+                    history.with(
+                            new WatchEvent(
+                                    WatchEvent.Type.MODIFIED, revision, small, Optional.of(large)),
+                            agreement);
+        }
+        assertThat(history.events()).hasSize(changes);
     }
 }

@@ -50,6 +50,29 @@ class QuotasTest {
     }
 
     @Test
+    void sumsSurviveAnOverflowAndAreExactAfterIt() {
+        commit("a", "fra=1");
+        StoredObject small = state.get(StateFixtures.placementKey("a")).orElseThrow();
+        var huge =
+                new StoredObject(
+                        small.key(),
+                        small.revision(),
+                        small.revision(),
+                        small.content()
+                                .edit(root ->
+                                        root.withObject("/spec/request").put("memory", "1Pi")));
+        Ledger ledger = Ledger.EMPTY;
+        for (int i = 0; i <= 8_192; i++) {
+            ledger = ledger.with(StateFixtures.placementKey("p" + i), huge);
+        }
+        for (int i = 0; i < 2; i++) {
+            ledger = ledger.with(StateFixtures.placementKey("p" + i), null);
+        }
+        assertThat(ledger.freeFor(small.key(), new ClusterName("fra")).memory().value())
+                .isEqualTo(-(8_191L << 50));
+    }
+
+    @Test
     void refusesWhatExceedsAQuotaWithTheNumbers() {
         quota("team", "\"hard\": {\"requests.cpu\": \"8\"}");
         assertThat(commit("a", "fra=3,nyc=2")).isInstanceOf(Committed.class);

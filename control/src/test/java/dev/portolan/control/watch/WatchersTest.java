@@ -38,6 +38,29 @@ class WatchersTest {
     private final LocalCopy copy = copy(Limits.INITIAL);
 
     @Test
+    void aListenerThatThrowsLearnsThatItsWatchEnded() throws Exception {
+        var closed = new CompletableFuture<StoreException>();
+        copy.watch(
+                List.of(),
+                Namespace.NONE,
+                Revision.ZERO,
+                new WatchListener() {
+                    @Override
+                    public void onEvents(List<WatchEvent> events) {
+                        throw new IllegalStateException("broken listener");
+                    }
+
+                    @Override
+                    public void onClosed(StoreException reason) {
+                        closed.complete(reason);
+                    }
+                });
+        create(copy, 1);
+        assertThat(closed.get(20, TimeUnit.SECONDS).reason())
+                .isEqualTo(StoreException.Reason.EXPIRED);
+    }
+
+    @Test
     void thousandsGetOneInstanceOfEachChange() throws Exception {
         List<Recorder> recorders = new ArrayList<>();
         for (int i = 0; i < WATCHERS; i++) {

@@ -28,8 +28,10 @@ public final class RecordTable {
 
     private final int pages;
     private final int size;
+    private final long seed;
 
-    RecordTable(byte[][][] segments, int pages, int size) {
+    RecordTable(byte[][][] segments, int pages, int size, long seed) {
+        this.seed = seed;
         this.segments = segments;
         this.pages = pages;
         this.size = size;
@@ -41,7 +43,7 @@ public final class RecordTable {
 
     /** The record that begins with a key, from after the key; null where there is none. */
     public @Nullable RecordReader find(byte[] key) {
-        int hash = hash(key);
+        int hash = hash(key, seed);
         byte[] page = page(pageOf(hash, pages));
         int index = Page.find(page, hash, key);
         return index < 0
@@ -77,6 +79,7 @@ public final class RecordTable {
         var head = new RecordWriter();
         head.putNumber(pages);
         head.putNumber(size);
+        head.putNumber(seed);
         parts.accept(head.toBytes());
         for (int number = 0; number < pages; number++) {
             parts.accept(page(number));
@@ -90,6 +93,8 @@ public final class RecordTable {
         RecordReader head = RecordReader.of(parts.get());
         int pages = head.readCount();
         int size = head.readCount();
+        long seed = head.hasMore() ? head.readNumber() : 0; // older files have no seed
+
         byte[][][] segments = new byte[(pages + SEGMENT - 1) >>> SEGMENT_BITS][][];
         for (int number = 0; number < pages; number++) {
             if ((number & (SEGMENT - 1)) == 0) {
@@ -97,11 +102,15 @@ public final class RecordTable {
             }
             segments[number >>> SEGMENT_BITS][number & (SEGMENT - 1)] = parts.get();
         }
-        return new RecordTable(segments, pages, size);
+        return new RecordTable(segments, pages, size, seed);
     }
 
     byte[] page(int number) {
         return segments[number >>> SEGMENT_BITS][number & (SEGMENT - 1)];
+    }
+
+    long seed() {
+        return seed;
     }
 
     int pages() {
@@ -119,8 +128,8 @@ public final class RecordTable {
     }
 
     /** Stays the same: it stands in files. */
-    public static int hash(byte[] key) {
-        long hash = key.length * 0x9E3779B97F4A7C15L;
+    static int hash(byte[] key, long seed) {
+        long hash = seed ^ (key.length * 0x9E3779B97F4A7C15L);
         int at = 0;
         for (; at + 8 <= key.length; at += 8) {
             hash = mix(hash ^ (long) LONG.get(key, at));

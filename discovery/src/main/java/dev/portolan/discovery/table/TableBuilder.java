@@ -2,6 +2,7 @@ package dev.portolan.discovery.table;
 
 import org.jspecify.annotations.Nullable;
 
+import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
@@ -20,6 +21,9 @@ public final class TableBuilder {
     private int pages;
     private int size;
 
+    /** Random, so that tenants cannot choose names that share a page. */
+    private long seed = new SecureRandom().nextLong() >>> 1;
+
     public TableBuilder() {
         this.segments = new byte[1][][];
         this.segments[0] = new byte[RecordTable.SEGMENT][];
@@ -37,6 +41,7 @@ public final class TableBuilder {
         Arrays.fill(own, true);
         pages = table.pages();
         size = table.size();
+        seed = table.seed();
         for (int i = 0; i < pages; i++) {
             set(i, table.page(i));
         }
@@ -44,7 +49,7 @@ public final class TableBuilder {
 
     /** The record that begins with a key, from after the key; null where there is none. */
     public @Nullable RecordReader find(byte[] key) {
-        return new RecordTable(segments, pages, size).find(key);
+        return new RecordTable(segments, pages, size, seed).find(key);
     }
 
     /**
@@ -53,7 +58,7 @@ public final class TableBuilder {
      * @param record begins with the key
      */
     public void put(byte[] key, byte[] record) {
-        int hash = RecordTable.hash(key);
+        int hash = hash(key);
         int number = RecordTable.pageOf(hash, pages);
         byte[] page = page(number);
         int index = Page.find(page, hash, key);
@@ -70,7 +75,7 @@ public final class TableBuilder {
 
     /** Takes a record out, if it is there. */
     public void remove(byte[] key) {
-        int hash = RecordTable.hash(key);
+        int hash = hash(key);
         int number = RecordTable.pageOf(hash, pages);
         int index = Page.find(page(number), hash, key);
         if (index >= 0) {
@@ -82,7 +87,14 @@ public final class TableBuilder {
     /** What has been put in so far. */
     public RecordTable build() {
         Arrays.fill(own, false);
-        return new RecordTable(segments.clone(), pages, size);
+        return new RecordTable(segments.clone(), pages, size, seed);
+    }
+
+    /**
+     * Returns the hash of a key in the tables of this builder, for {@link RecordTable#withHash}.
+     */
+    public int hash(byte[] key) {
+        return RecordTable.hash(key, seed);
     }
 
     /** One page more, with half of what another one has. */

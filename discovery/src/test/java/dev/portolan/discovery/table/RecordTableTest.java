@@ -7,8 +7,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 class RecordTableTest {
     @Test
@@ -77,5 +79,24 @@ class RecordTableTest {
         writer.putNumber(name);
         writer.putText(value);
         return writer.toBytes();
+    }
+
+    @Test
+    void theHashOfAKeyCannotBePredicted() {
+        byte[] key = {1, 2, 3};
+        assertThat(Stream.generate(() -> new TableBuilder().hash(key)).limit(4).distinct())
+                .hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void readsATableThatWasWrittenWithoutASeed() {
+        byte[] key = {1, 2, 3};
+        var head = new RecordWriter();
+        head.putNumber(1);
+        head.putNumber(1);
+        var parts =
+                List.of(head.toBytes(), Page.with(Page.EMPTY, RecordTable.hash(key, 0), key))
+                        .iterator();
+        assertThat(RecordTable.read(parts::next).find(key)).isNotNull();
     }
 }

@@ -160,7 +160,7 @@ final class Block {
             return chain.handle(request);
         } catch (MustWait e) {
             throw e;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             log.error(
                     "event=dns.plugin.failed server={} name={} type={}",
                     request.server(),

@@ -159,7 +159,7 @@ final class TcpLoop implements Executor {
     private void run(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             log.error("event=dns.tcp.failed thread={}", thread.getName(), e);
         }
     }

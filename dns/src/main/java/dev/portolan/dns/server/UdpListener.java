@@ -159,7 +159,7 @@ final class UdpListener implements AutoCloseable {
             if (reply > 0) {
                 socket.reply(index, encoder.buffer(), reply);
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             log.warn("event=dns.udp.failed address={}", address(), e);
         }
     }

@@ -20,6 +20,13 @@ import java.util.TreeMap;
 /** Proofs by hashes of names: NSEC3 (RFC 5155 §7.2). */
 final class HashedProofs implements Proofs {
     private static final int SHA1 = 1;
+
+    /**
+     * Every denial hashes several names on an I/O thread. RFC 5155 §10.3 allows 150 for any key
+     * size.
+     */
+    private static final int MAX_ITERATIONS = 150;
+
     private static final base32 HEX = new base32(base32.Alphabet.BASE32HEX, false, true);
 
     private final Parameters parameters;
@@ -65,6 +72,14 @@ final class HashedProofs implements Proofs {
             if (known.isPresent()) {
                 var proofs = new HashedProofs(known.get(), records);
                 if (!proofs.chain.isEmpty()) {
+                    if (known.get().iterations() > MAX_ITERATIONS) {
+                        throw new ZoneException(
+                                "NSEC3PARAM has "
+                                        + known.get().iterations()
+                                        + " iterations; the limit is "
+                                        + MAX_ITERATIONS
+                                        + ", and RFC 9276 recommends 0");
+                    }
                     return proofs;
                 }
             }

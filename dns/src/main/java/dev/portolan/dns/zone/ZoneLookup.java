@@ -29,6 +29,7 @@ final class ZoneLookup {
     private final List<ResourceRecord> authority = new ArrayList<>(4);
     private final List<ResourceRecord> additional = new ArrayList<>(4);
     private boolean isAliased;
+    private int bindingsFollowed;
 
     ZoneLookup(Zone zone, int type, boolean dnssec, Rules rules) {
         this.zone = zone;
@@ -269,9 +270,11 @@ final class ZoneLookup {
             put(additional, node.set(RecordType.AAAA));
             RecordSet next = node.set(set.type());
             if (next != null
+                    && bindingsFollowed < MOST_ALIASES
                     && !next.equals(set)
                     && !additional.contains(next.records().getFirst())) {
                 put(additional, next);
+                bindingsFollowed++;
                 putBindings(next);
             }
         }

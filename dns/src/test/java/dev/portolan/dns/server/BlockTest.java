@@ -13,6 +13,7 @@ import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 import dev.portolan.dns.wire.RecordType;
 import dev.portolan.dns.wire.Reply;
+import dev.portolan.dns.wire.ResponseCode;
 
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +53,19 @@ class BlockTest {
             };
     private final Block block =
             new Block(List.of(remembering, asking), List.of(), BlockTerms.DEFAULT);
+
+    @Test
+    void aStackOverflowInAPluginFailsOnlyItsQuery() {
+        Plugin recursive =
+                new Named("recursive") {
+                    @Override
+                    public Reply serve(Request request, Handler next) {
+                        throw new StackOverflowError();
+                    }
+                };
+        assertThat(new Block(List.of(recursive), List.of(), BlockTerms.DEFAULT).serve(KNOWN).code())
+                .isEqualTo(ResponseCode.SERVFAIL);
+    }
 
     @Test
     void onlyWhatMustWaitGetsAThreadOfItsOwn() {

@@ -93,6 +93,26 @@ class ZoneTest {
     }
 
     @Test
+    void followsAtMostEightServiceBindings() {
+        var text = new StringBuilder(ZONE);
+        for (int i = 0; i < 50; i++) {
+            text.append("s%d SVCB 0 s%d\n".formatted(i, i + 1));
+        }
+        var lookup = new ZoneLookup(zone(text.toString()), RecordType.SVCB, false, Rules.RFC);
+        assertThat(lookup.answer(DomainName.parse("s0.example.org.")).additional()).hasSize(8);
+    }
+
+    @Test
+    void rejectsTooManyNsec3Iterations() {
+        String text =
+                ZONE
+                        + "@ NSEC3PARAM 1 0 151 -\n%1$s NSEC3 1 0 151 - %1$s A\n"
+                                .formatted("0".repeat(32));
+        assertThatThrownBy(() -> ZoneFile.parse(text, ORIGIN))
+                .hasMessageContaining("151 iterations");
+    }
+
+    @Test
     void anAliasOfAnotherZonesNameSaysWhereItLeads() {
         ZoneAnswer answer = ask("out.example.org.", RecordType.A);
 

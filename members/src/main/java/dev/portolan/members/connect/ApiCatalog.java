@@ -6,6 +6,8 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,11 +49,23 @@ public record ApiCatalog(List<Resource> resources) {
                     new StringBuilder(type.group().isEmpty() ? "api/" : "apis/")
                             .append(apiVersion());
             if (namespaced && !namespace.isEmpty()) {
-                path.append("/namespaces/").append(namespace);
+                path.append("/namespaces/").append(encode(namespace));
             }
             path.append('/').append(type.plural());
-            return name.isEmpty() ? path.toString() : path.append('/').append(name).toString();
+            return name.isEmpty()
+                    ? path.toString()
+                    : path.append('/').append(encode(name)).toString();
         }
+    }
+
+    /**
+     * Percent-encodes a path segment or query value. Colons, common in RBAC names, are legal in
+     * both.
+     */
+    static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("%3A", ":");
     }
 
     /** The resources of one {@code APIResourceList}, without subresources. */

@@ -141,9 +141,9 @@ public final class MemberConnection implements AutoCloseable {
         new TreeMap<>(labels)
                 .forEach((name, value) ->
                         selector.append(selector.isEmpty() ? "&labelSelector=" : "%2C")
-                                .append(name.replace("/", "%2F"))
+                                .append(ApiCatalog.encode(name))
                                 .append("%3D")
-                                .append(value));
+                                .append(ApiCatalog.encode(value)));
         return api.list(resource.path(namespace.name(), ""), selector.toString(), resource);
     }
 

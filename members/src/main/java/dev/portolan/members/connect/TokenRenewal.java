@@ -63,13 +63,21 @@ public final class TokenRenewal {
                             && !retryAfter.containsKey(name)
                             && directory.find(name).orElse(null)
                                     instanceof MemberDirectory.Open open) {
-                        store.get(MemberCluster.key(name), ReadLevel.LOCAL)
-                                .ifPresent(member -> renewIfDue(member, open.connection()));
+                        checkMember(name, open.connection());
                     }
                 }
             }
         } catch (InterruptedException e) {
             LOG.debug("event=token-renewal-stopped");
+        }
+    }
+
+    private void checkMember(ClusterName name, MemberConnection connection) {
+        try {
+            store.get(MemberCluster.key(name), ReadLevel.LOCAL)
+                    .ifPresent(member -> renewIfDue(member, connection));
+        } catch (RuntimeException e) {
+            LOG.warn("event=token-not-checked member={}", name, e);
         }
     }
 

@@ -15,6 +15,13 @@ class ApiCatalogTest {
     private final ApiCatalog catalog = catalog();
 
     @Test
+    void aNameCannotChangeThePathOrAddAQuery() {
+        var resource = new ApiCatalog.Resource(ResourceType.CONFIG_MAPS, "v1", "ConfigMap", true);
+        assertThat(resource.path("shop", "../a:b c?d#e"))
+                .isEqualTo("api/v1/namespaces/shop/configmaps/..%2Fa:b%20c%3Fd%23e");
+    }
+
+    @Test
     void namesPathsAsKubernetesDoes() {
         assertThat(catalog.find(ResourceType.SERVICES).orElseThrow().path("shop", "web"))
                 .isEqualTo("api/v1/namespaces/shop/services/web");

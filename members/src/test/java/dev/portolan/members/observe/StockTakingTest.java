@@ -130,6 +130,9 @@ class StockTakingTest {
                     containers add up          | {'containers':[{'resources':{'requests':{'cpu':'1'}}},{'resources':{'requests':{'cpu':'1'}}}]} | 2
                     a large init container     | {'containers':[{'resources':{'requests':{'cpu':'1'}}}],'initContainers':[{'resources':{'requests':{'cpu':'3'}}}]} | 3
                     a sidecar adds             | {'containers':[{'resources':{'requests':{'cpu':'1'}}}],'initContainers':[{'restartPolicy':'Always','resources':{'requests':{'cpu':'3'}}}]} | 4
+                    a pod-level request        | {'containers':[{'resources':{'requests':{'cpu':'1'}}}],'resources':{'requests':{'cpu':'8'}}} | 8
+                    only a pod-level limit     | {'containers':[{}],'resources':{'limits':{'cpu':'8'}},'overhead':{'cpu':'1'}} | 9
+                    a request below that limit | {'containers':[{'resources':{'requests':{'cpu':'1'}}}],'resources':{'limits':{'cpu':'8'}}} | 1
                     overhead adds              | {'containers':[{}],'overhead':{'cpu':'250m'}} | 250m
                     """)
     void aPodReserves(String what, String spec, String cpu) {

@@ -93,6 +93,14 @@ public record ResourceVector(
         return combine(other, Math::subtractExact);
     }
 
+    /**
+     * Replaces one term of a running sum. Wraps on overflow instead of throwing, so the sum is
+     * independent of the order of changes, and exact whenever it fits a long.
+     */
+    public ResourceVector replaceTerm(ResourceVector removed, ResourceVector added) {
+        return combine(removed, (sum, term) -> sum - term).combine(added, Long::sum);
+    }
+
     /** The larger amount of each resource. */
     public ResourceVector max(ResourceVector other) {
         return combine(other, Math::max);

@@ -49,10 +49,24 @@ public final class PodRequest {
             }
         }
         ResourceVector total =
-                running.plus(sidecars)
-                        .max(peak)
+                withPodLevel(running.plus(sidecars).max(peak), spec.path("resources"))
                         .plus(amounts("overhead", texts(spec.path("overhead"))));
         return total.plus(ResourceVector.ofPod(Millicores.ZERO, Bytes.ZERO));
+    }
+
+    /**
+     * Applies pod-level resources (KEP-2837). A limit counts if nothing requests its resource, and
+     * always for huge pages.
+     */
+    private static ResourceVector withPodLevel(ResourceVector containers, JsonNode resources) {
+        if (resources.isEmpty()) {
+            return containers;
+        }
+        Map<String, String> requests = texts(resources.path("limits"));
+        requests.keySet()
+                .removeIf(name -> containers.amount(name) > 0 && !name.startsWith("hugepages-"));
+        requests.putAll(texts(resources.path("requests")));
+        return containers.max(amounts("resources", requests));
     }
 
     private static void checkSize(JsonNode spec) {
@@ -63,6 +77,7 @@ public final class PodRequest {
                         .toList();
         SizeLimit.require("containers", containers.size(), MAX_CONTAINERS, "entries");
         Set<String> names = new HashSet<>();
+        spec.path("resources").forEach(list -> list.fieldNames().forEachRemaining(names::add));
         spec.path("overhead").fieldNames().forEachRemaining(names::add);
         containers.forEach(container ->
                 container

@@ -44,7 +44,7 @@ public final class Allowance {
             if (limit.cluster().isEmpty() && admitted < fits) {
                 fits = admitted;
                 least = limit;
-            } else if (cluster >= 0 && admitted < on[cluster]) {
+            } else if (byCluster && cluster >= 0 && admitted < on[cluster]) {
                 on[cluster] = admitted;
                 tightestOn[cluster] = limit;
             }
