@@ -14,13 +14,16 @@ public final class RequestCost {
     /** Parsing, authentication and thread switches. */
     static final long NANOS_PER_REQUEST = 500_000;
 
-    static final long NANOS_PER_SOCKET_WRITE = 30_000;
+    /** Starting and ending a watch: two threads, a subscription, and a stream on the event loop. */
+static final long NANOS_PER_WATCH = 10_000_000;
+
+static final long NANOS_PER_SOCKET_WRITE = 30_000;
 
     /** TLS, copies and their garbage. */
     static final long NANOS_PER_NETWORK_BYTE = 20;
 
     /** Replication, and the loops that react to a change on every node. */
-    private static final long NANOS_PER_WRITE = 2_000_000;
+    private static final long NANOS_PER_WRITE = 5_000_000;
 
     /** High, since all other writes wait behind a large log entry. */
     private static final long NANOS_PER_STORED_BYTE = 500;

@@ -63,7 +63,8 @@ public final class RequestPermit implements AutoCloseable {
         if (closed) {
             return;
         }
-        if (!account.watches.tryAdd(1)) {
+        account.charge(RequestCost.NANOS_PER_WATCH);
+if (!account.watches.tryAdd(1)) {
             throw account.refusal("has too many open watches");
         }
         isWatch = true;

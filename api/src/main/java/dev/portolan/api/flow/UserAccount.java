@@ -56,6 +56,7 @@ final class UserAccount {
 
     // guarded by this
     private final CpuBudget cpu;
+private final CpuBudget peakCpu;
     private long nextLogAt = System.nanoTime();
 
     UserAccount(String name, boolean isAdministrator, UserLimits limits, Totals totals) {
@@ -70,12 +71,15 @@ final class UserAccount {
         bodyBytes = new UserShare(BODY_BYTES * factor, totals.bodyBytes());
         outputBytes = new UserShare(OUTPUT_BYTES * factor, totals.outputBytes());
         cpu = new CpuBudget(limits, System.nanoTime());
+peakCpu = new CpuBudget(limits.peak(), System.nanoTime());
     }
 
     void charge(long cpuNanos) {
         if (!isAdministrator) {
             synchronized (this) {
-                cpu.charge(cpuNanos, System.nanoTime());
+                long now = System.nanoTime();
+cpu.charge(cpuNanos, now);
+peakCpu.charge(cpuNanos, now);
             }
         }
     }
@@ -87,7 +91,8 @@ final class UserAccount {
         if (delay > 0 && delay > deadline - now) {
             throw refusal("has used up its share of CPU time");
         }
-        return delay;
+// The peak rate only delays: a user with budget left is not refused for it.
+return Math.max(delay, Math.min(peakCpu.delayNanos(now), deadline - now));
     }
 
     /** Waits until the user has CPU budget and room for output, or refuses at the deadline. */

@@ -13,7 +13,13 @@ import java.time.Duration;
 public record UserLimits(Duration cpuPerSecond, Duration cpuBurst, int watches, Duration maxWait) {
     public static final UserLimits DEFAULT = of(5, Duration.ofSeconds(10), 500);
 
-    /** Returns limits with a CPU share in percent of all cores of this machine. */
+    private static final int PEAK_RATE_FACTOR = 3;
+private static final int PEAK_BURST_DIVISOR = 20;
+
+/** Returns the limits that pace a user who spends saved CPU time, like the peak rate of RFC 2698. */
+UserLimits peak() { return new UserLimits(cpuPerSecond.multipliedBy(PEAK_RATE_FACTOR), cpuBurst.dividedBy(PEAK_BURST_DIVISOR), watches, maxWait); }
+
+/** Returns limits with a CPU share in percent of all cores of this machine. */
     public static UserLimits of(int cpuPercent, Duration cpuBurst, int watches) {
         int cores = Runtime.getRuntime().availableProcessors();
         return new UserLimits(

@@ -43,7 +43,29 @@ class FlowControlTest {
     }
 
     @Test
-    void chargesCpuTimeToItsUserAlone() throws InterruptedException {
+void pacesAUserWhoSpendsSavedCpuTime() {
+var limits = new UserLimits(Duration.ofMillis(1), Duration.ofSeconds(10), 1, Duration.ZERO);
+var account = new UserAccount("mallory", false, limits, new UserAccount.Totals());
+long deadline = System.nanoTime() + 30 * SECOND;
+
+account.charge(SECOND / 4);
+assertThat(account.cpuDelayNanos(deadline)).isZero();
+
+account.charge(SECOND);
+assertThat(account.cpuDelayNanos(deadline)).isBetween(1L, 30 * SECOND);
+}
+
+@Test
+void chargesForOpeningWatches() {
+flow = withBurst(Duration.ofMillis(5));
+
+open(MALLORY).startWatch();
+
+assertThatThrownBy(open(MALLORY)::admit).hasMessageContaining("share of CPU time");
+}
+
+@Test
+void chargesCpuTimeToItsUserAlone() throws InterruptedException {
         flow = withBurst(Duration.ofMillis(5));
         open(MALLORY)
                 .execute(() -> {

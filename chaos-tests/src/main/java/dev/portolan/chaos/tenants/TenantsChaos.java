@@ -42,7 +42,7 @@ public final class TenantsChaos implements Callable<Integer> {
     @Option(
             names = "--seconds",
             description =
-                    "Length of the attack. Warm-up and quiet phase each take a third of it"
+                    "Length of the attack. The warm-up takes half of it, the quiet phase a third"
                             + " (default: ${DEFAULT-VALUE}).")
     private int seconds = 300;
 
@@ -96,7 +96,7 @@ public final class TenantsChaos implements Callable<Integer> {
     private String run(SharedFederation federation) throws InterruptedException {
         Duration length = Duration.ofSeconds(seconds);
         var victim = new MeasuringTenant(federation.client(SharedFederation.VICTIM), findings::add);
-        print("warm-up: " + victim.measure(length.dividedBy(3)));
+        print("warm-up: " + victim.measure(length.dividedBy(2)));
         MeasuringTenant.Phase quiet = victim.measure(length.dividedBy(3));
         print("quiet:   " + quiet);
         var attacker = new HostileTenant(federation, findings::add);
@@ -107,7 +107,7 @@ public final class TenantsChaos implements Callable<Integer> {
         }
         print("attack:  " + attacked);
         attacker.runs().forEach((name, count) -> print("%6d x %s".formatted(count, name)));
-        if (quiet.writeP50Millis() > MeasuringTenant.INTERVAL.toMillis()) {
+        if (quiet.writeP99Millis() > MeasuringTenant.INTERVAL.toMillis()) {
             findings.add(
                     "the quiet phase fell behind its pace, so it is no baseline; run longer, on an"
                             + " idle machine");
