@@ -1,47 +1,47 @@
-# Settings of one node. Every key may be left out; what is here is the default unless it says otherwise.
-# Check with: portolan config check FILE. Each can be overridden: --set api.listen=… or PORTOLAN_API_LISTEN=…
+# The settings of one control node. Every key is optional. Active lines show the defaults; commented lines are examples.
+# Validate with `portolan config check FILE`. Override a key with --set api.listen=… or PORTOLAN_API_LISTEN=…
 node:
-  name: portolan-1                  # a DNS label, one of control.peers where those are given
-  dataDir: /var/lib/portolan        # the log, snapshots, certificates
+  name: portolan-1                  # a DNS label; must appear in control.peers if that is set
+  dataDir: /var/lib/portolan        # holds the Raft log, snapshots and certificates
 control:
-  raft: 127.0.0.1:7443              # where this node talks to the others
-  peers: []                         # 1, 3 or 5 of {name, address}, this node among them; empty: a single node
-  join: false                       # true: with an empty disk, wait to be added to a running cluster; see docs/operating.md
-  # tls:                              # nodes speak mutual TLS; without this, with certificates of the authority in api.pki
+  raft: 127.0.0.1:7443              # this node's address for Raft traffic
+  peers: []                         # 1, 3 or 5 entries {name, address}, including this node; empty for a single node
+  join: false                       # true: a node without data waits to be added to a running cluster; see docs/operating.md
+  # tls:                              # mutual TLS between nodes; default: certificates from the CA in api.pki
   #   certificate: /etc/portolan/node.crt   # with portolan://portolan/NAME as a subject alternative name (URI)
   #   key: /etc/portolan/node.key           # PKCS#8
   #   authority: /etc/portolan/nodes-ca.crt
   electionTimeout: 1500ms
   heartbeat: 250ms                  # at most a third of the election timeout
-  history: 100000                   # changes that can be watched back
-  historyMegabytes: 64              # about how much of their content is kept for that
-  requestsPerClient: 1024           # newest writes of a node that are told from repetitions
+  history: 100000                   # number of past changes from which a watch can resume
+  historyMegabytes: 64              # approximate size limit of that history
+  requestsPerClient: 1024           # recent writes per node that are remembered to deduplicate retries
 api:
   listen: 0.0.0.0:8443
-  pki: /var/lib/portolan/pki        # its certificate authority; the nodes of a control cluster share one
+  pki: /var/lib/portolan/pki        # the certificate authority, which all control nodes share
   # tls: {certificate: /etc/portolan/tls.crt, key: /etc/portolan/tls.key}   # served for its DNS names; reloaded when it changes
   # oidc: {issuerUrl: "https://id.example.org", clientId: portolan}         # all keys: docs/security.md
-  names: []                         # further names and addresses for its certificate
-  tokens: []                        # who may enter: {tokenFile, user, groups}
+  names: []                         # additional subject alternative names for the serving certificate
+  tokens: []                        # static bearer tokens: {tokenFile, user, groups}
 grpc:
   listen: 0.0.0.0:8444
 fairness:                           # each user's share of this node; see docs/limits.md
-  cpuPercent: 5                     # of all cores, on average
+  cpuPercent: 5                     # average CPU use, as a percentage of all cores
   cpuBurst: 10s                     # CPU time that a user can save up
   watches: 500
 dns:
-  # corefile: /etc/portolan/Corefile    # else clusterset.local on dns.listen
-  # globalZones: [example.org]          # without a Corefile: zones in which GlobalNames are answered
-  # near: aws-frankfurt                  # the member that this node runs beside: orders answers for clients in no member
+  # corefile: /etc/portolan/Corefile    # default: serve clusterset.local on dns.listen
+  # globalZones: [example.org]          # zones in which the built-in Corefile serves GlobalNames
+  # near: aws-frankfurt                  # the closest member; its latencies order responses to clients outside all members
   listen: 0.0.0.0:1053
   health: 0.0.0.0:8080
   ready: 0.0.0.0:8181
   metrics: 127.0.0.1:9153
-  udp:                              # against queries with a false sender
-    cookies: false                  # DNS cookies for clients that know them
+  udp:                              # defences against spoofed source addresses
+    cookies: false                  # DNS cookies for clients that support them
     # cookieSecretFile: /etc/portolan/dns-cookies   # 32 hexadecimal digits, the same on all nodes behind one address
-    repliesPerSecond: 0             # to one client network without a cookie; 0: no limit
-  slowStart: 30s                    # until a member that has come back is in all its answers; 0s: at once
+    repliesPerSecond: 0             # response rate limit per client network without a cookie; 0: no limit
+  slowStart: 30s                    # time over which a recovered member ramps up to its full share of responses; 0s: off
 encryption: {}
   # keyFile: /etc/portolan/secrets.keyset   # the keys that encrypt Secrets; default: secrets.keyset in api.pki
 audit: {}
@@ -50,12 +50,12 @@ audit: {}
   # maxMegabytes: 100
   # maxBackups: 10
 members:
-  unreachableAfter: 30s             # without a heartbeat for this long a member is not Ready
-  observe: 10s                      # between full looks at a member
-storage:                            # what API clients may store; raise it together with the heap (docs/limits.md)
+  unreachableAfter: 30s             # a member whose API server fails for this long is not Ready
+  observe: 10s                      # interval between probes of a member's API server
+storage:                            # storage limits for API clients; raise them together with the heap (docs/limits.md)
   namespace: {objects: 10000, megabytes: 32}
   total: {objects: 100000, megabytes: 192}
 volumes:
-  drift: 1s                         # how far two clocks may drift apart during a lease
+  drift: 1s                         # maximum clock drift between two machines during one lease
 telemetry: {}
-  # traces: http://collector:4318/v1/traces   # a span for each placement goes there, by OTLP over HTTP
+  # traces: http://collector:4318/v1/traces   # OTLP/HTTP endpoint that receives a span for each placement

@@ -1,4 +1,4 @@
-# Five members in three clouds. Their credentials, Secrets of these names in portolan-system, are made when they start.
+# Five member clusters in three clouds. The demo creates their credential Secrets in portolan-system when it starts them.
 apiVersion: portolan.dev/v1alpha1
 kind: MemberCluster
 metadata:

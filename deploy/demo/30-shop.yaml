@@ -1,5 +1,5 @@
-# A shop of eleven services and a database, as ordinary manifests: nothing in them knows of more than one cluster.
-# Only the annotation portolan.dev/calls says which services a workload calls, so that distance between them can count.
+# A shop with eleven services and a database, as ordinary single-cluster manifests. The only addition is the annotation
+# portolan.dev/calls, which lists the services that a workload calls, so that the scheduler can consider their latency.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -561,8 +561,8 @@ spec:
     - name: cache
       port: 6379
 ---
-# The stateful database. The simulated pod keeps a journal in its volume, a line every 20 ms, which is how the demo proves
-# that nothing was lost and that nobody wrote out of turn.
+# The stateful database. The simulated pod appends a line to a journal on its volume every 20 ms. The demo uses it to check
+# that no data was lost and that only the primary wrote.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -1,4 +1,4 @@
-# Where the customers are decides where the shop window stands.
+# Places the storefront close to the customers.
 apiVersion: portolan.dev/v1alpha1
 kind: PlacementPolicy
 metadata:
@@ -35,7 +35,7 @@ spec:
     latency: 3
     capacity: 0.1
 ---
-# What the window calls for every page stands in the same places, in every area where somebody buys.
+# Places the services that the storefront calls for every page alongside it, in every region with customers.
 apiVersion: portolan.dev/v1alpha1
 kind: PlacementPolicy
 metadata:
@@ -62,7 +62,7 @@ spec:
     latency: 3
     stability: 1.25 # outweighs capacity, so that a cluster that fills up keeps its replicas
 ---
-# Orders, money and parcels stay in Europe, in as few clusters as hold them, near the database.
+# Keeps orders, payments and shipping in Europe, in as few clusters as possible and close to the database.
 apiVersion: portolan.dev/v1alpha1
 kind: PlacementPolicy
 metadata:
@@ -90,7 +90,7 @@ spec:
   scoreWeights:
     latency: 3
 ---
-# One writer, in Europe, on fast storage.
+# Runs the database as a single writer in Europe, on fast storage.
 apiVersion: portolan.dev/v1alpha1
 kind: PlacementPolicy
 metadata:

@@ -1,10 +1,10 @@
-# Every service can be found from every cluster, as NAME.boutique.svc.clusterset.local.
+# Makes every service resolvable from every cluster as NAME.boutique.svc.clusterset.local.
 apiVersion: multicluster.x-k8s.io/v1alpha1
 kind: ServiceExport
 metadata:
   name: frontend
   namespace: boutique
-  # Pods that ask for it get the gateways of the members that serve it, the nearest first.
+  # DNS returns the gateways of the members that run this service, nearest first.
   annotations:
     portolan.dev/answer: gateways
 ---

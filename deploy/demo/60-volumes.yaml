@@ -1,4 +1,4 @@
-# The database's volume has a second copy in another region, at most five seconds behind.
+# Replicates the database's volume to another region, with a lag of at most five seconds.
 apiVersion: portolan.dev/v1alpha1
 kind: ReplicationPolicy
 metadata:

@@ -1,4 +1,4 @@
-# For `portolan place -f deploy/demo/workload.yaml --dry-run`: where would this go?
+# A sample workload. Preview its placement with `portolan place -f deploy/demo/workload.yaml --dry-run`.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,20 +1,20 @@
 /*
- * What a disk forgets in a power cut, as a library that is preloaded into a process.
+ * An LD_PRELOAD library that simulates power cuts and other disk faults.
  *
- * kill -9 cannot show that a program forgets to fsync: the page cache outlives the process. This
- * library keeps, for every change below POWERCUT_DIR, what is needed to undo it (in
- * POWERCUT_SIDE/undo.log; files that are removed or replaced live on as links in
- * POWERCUT_SIDE/kept), and notes when a file or a directory was synced. After the process is dead,
- * dev.portolan.chaos.disk.PowerCut undoes what was not.
+ * kill -9 cannot reveal a missing fsync, because the page cache outlives the process. This library
+ * therefore appends an undo record to POWERCUT_SIDE/undo.log for every change under POWERCUT_DIR,
+ * and logs every sync of a file or directory. Removed and replaced files are retained as hard links
+ * in POWERCUT_SIDE/kept. After the process is killed, dev.portolan.chaos.disk.PowerCut rolls back
+ * the unsynced changes.
  *
- * A record is in the log before its change is made, and the note of a sync after the sync. The
- * log's own bytes need no fsync: only the process dies, not the machine.
+ * An undo record is logged before its change, and a sync record after its sync. The log itself
+ * needs no fsync, because only the process dies, not the machine.
  *
- * Beside that, POWERCUT_SIDE/faults (mapped, changed while the process runs) makes the disk slow,
- * full or broken, lets it lie, and moves the wall clock; see enum fault.
+ * The test can also write to the memory-mapped file POWERCUT_SIDE/faults while the process runs, to
+ * delay, fail or ignore syncs, simulate a full disk, or shift the wall clock; see enum fault.
  *
- * Not seen: writes through stdio, sendfile, copy_file_range and splice (the last three are refused,
- * so that the caller falls back to write), io_uring, and sync of a whole file system.
+ * Not tracked: writes through stdio, splice and io_uring, and syncs of a whole file system.
+ * sendfile and copy_file_range fail on tracked files, so that the caller falls back to write.
  *
  *     gcc -shared -fPIC -O2 -o powercut.so powercut.c -ldl -pthread
  */
@@ -38,19 +38,19 @@
 #include <time.h>
 #include <unistd.h>
 
-/* Kinds of records; PowerCut.java has the same list. */
+/* Record kinds and their fields; must match UndoRecord.java. Old bytes omit trailing zeros. */
 enum kind {
-    WRITE = 1,   /* ino; a offset, b size before, c length; payload: bytes before, zeros left off */
-    RESIZE = 2,  /* ino; a new size, b size before; payload: what was cut off, zeros left off */
-    SYNC = 3,    /* ino; a: records of this file before that position are on disk */
-    SYNC_RANGE = 4, /* ino; a: as above, for the bytes from b, c of them */
-    SYNC_FAILED = 5, /* ino; a: records before that position will never be on disk */
-    CREATE = 6,  /* ino of the directory; payload: name */
-    REMOVE = 7,  /* ino of the directory; a ino of the file, b 1 for a directory; payload: name */
-    RENAME = 8,  /* ino of the old directory; a ino of the new one, b ino of the replaced file or 0,
-                    c ino of the file; payload: old name, NUL, new name */
-    SYNC_DIRECTORY = 9, /* ino of the directory; a: as SYNC */
-    CANCEL = 10  /* a: position of the record whose change was not made */
+    WRITE = 1,   /* ino: file; a: offset; b: old size; c: length; payload: old bytes */
+    RESIZE = 2,  /* ino: file; a: new size; b: old size; payload: truncated bytes */
+    SYNC = 3,    /* ino: file; its changes before log position a are durable */
+    SYNC_RANGE = 4, /* like SYNC, but only for the c bytes at offset b */
+    SYNC_FAILED = 5, /* ino: file; its changes before log position a were not persisted */
+    CREATE = 6,  /* ino: parent directory; payload: name */
+    REMOVE = 7,  /* ino: parent; a: removed inode; b: 1 for a directory; payload: name */
+    RENAME = 8,  /* ino: old parent; a: new parent; b: replaced inode or 0; c: moved inode;
+                    payload: old name, NUL, new name */
+    SYNC_DIRECTORY = 9, /* like SYNC, for the entries of directory ino */
+    CANCEL = 10  /* a: log position of a record whose system call failed */
 };
 
 #define MAGIC 0x54554350u
@@ -62,14 +62,14 @@ struct record {
     uint64_t length;
 };
 
-/* Faults, as 64-bit numbers in POWERCUT_SIDE/faults; Disk.java has the same list. */
+/* The 64-bit slots of POWERCUT_SIDE/faults; must match FaultyDisk.java. Zero disables a fault. */
 enum fault {
-    LIE,            /* not 0: fsync does nothing and reports success */
-    SYNC_MICROS,    /* every fsync takes so much longer */
-    SYNC_ERRNO,     /* every fsync fails so, and what it was to write is lost */
-    WRITE_ERRNO,    /* everything that needs space fails so */
-    CLOCK_MILLIS,   /* the wall clock is so far ahead */
-    SYNCS,          /* counted here: calls of fsync and the like below the directory */
+    LIE,            /* syncs do nothing and report success */
+    SYNC_MICROS,    /* delay added to every sync */
+    SYNC_ERRNO,     /* syncs fail with this errno, and their data is lost */
+    WRITE_ERRNO,    /* operations that need space fail with this errno */
+    CLOCK_MILLIS,   /* offset added to the wall clock */
+    SYNCS,          /* output: the number of sync calls on tracked files and directories */
     FAULTS
 };
 
@@ -95,7 +95,7 @@ static void *real(const char *name) {
     return symbol;
 }
 
-/* Calls that are made often are looked up once. */
+/* Caches the dlsym lookup of a frequently called function. */
 #define ONCE(name)                                             \
     static __typeof__(&name) cached_##name;                    \
     if (!cached_##name) cached_##name = REAL(name)
@@ -114,7 +114,7 @@ static int real_open(const char *path, int flags, mode_t mode) {
     return (int)syscall(SYS_openat, AT_FDCWD, path, flags, mode);
 }
 
-/* ---- set of the inodes below the directory that were opened ---- */
+/* ---- tracked inodes: a hash set of the inodes opened under POWERCUT_DIR ---- */
 
 #define INODES 65536
 static ino_t inodes[INODES];
@@ -137,7 +137,7 @@ static void know(ino_t ino) {
     inodes[i] = ino;
 }
 
-/* ---- the log ---- */
+/* ---- undo log ---- */
 
 static void append_bytes(const void *bytes, size_t n) {
     const char *p = bytes;
@@ -150,7 +150,7 @@ static void append_bytes(const void *bytes, size_t n) {
     }
 }
 
-/* Returns the position. The mutex is held. */
+/* Appends a record and returns its log position. The caller holds the mutex. */
 static uint64_t append(enum kind kind, uint64_t ino, uint64_t a, uint64_t b, uint64_t c,
                        const void *payload, size_t length) {
     uint64_t at = log_end;
@@ -172,7 +172,7 @@ static size_t without_zeros(const char *bytes, size_t n) {
     return n;
 }
 
-/* The bytes of a file from an offset on, as far as there are any; zeros at the end are left off. */
+/* Reads up to n bytes into a buffer that the caller frees. *length excludes trailing zeros. */
 static char *content(int fd, off_t from, size_t n, size_t *length) {
     char *bytes = malloc(n > 0 ? n : 1);
     if (!bytes) die("no memory");
@@ -187,7 +187,7 @@ static char *content(int fd, off_t from, size_t n, size_t *length) {
     return bytes;
 }
 
-/* Some descriptors can only be written; the same file is read through another one. */
+/* Returns fd, or a new read-only descriptor for the same file if fd is write-only. */
 static int readable(int fd, int flags) {
     if ((flags & O_ACCMODE) != O_WRONLY) return fd;
     char self[64];
@@ -197,6 +197,7 @@ static int readable(int fd, int flags) {
     return other;
 }
 
+/* Appends a record whose payload is the current content of a range of the file. */
 static uint64_t log_old(enum kind kind, int fd, int flags, const struct stat *before, off_t from,
                         size_t n, uint64_t a, uint64_t b, uint64_t c) {
     size_t length = 0;
@@ -212,7 +213,7 @@ static uint64_t log_old(enum kind kind, int fd, int flags, const struct stat *be
     return at;
 }
 
-/* ---- start ---- */
+/* ---- initialisation ---- */
 
 static void recover_log(void) {
     struct record header;
@@ -223,7 +224,7 @@ static void recover_log(void) {
            && header.magic == MAGIC
            && end + sizeof header + header.length <= (uint64_t)stat.st_size)
         end += sizeof header + header.length;
-    /* The tail is a record whose change was never made. */
+    /* Drop an incomplete last record. Its change was never made. */
     if (syscall(SYS_ftruncate, log_fd, (off_t)end) != 0) die("undo log");
     log_end = end;
 }
@@ -259,7 +260,8 @@ static int active(void) {
 
 /* ---- paths ---- */
 
-/* The absolute path, symbolic links unresolved: the directory's own path must have none. */
+/* Stores the absolute path in full and returns true if it is under POWERCUT_DIR. Symbolic links
+   are not resolved, so the process must reach the directory by its real path. */
 static int below(int dirfd, const char *path, char *full) {
     if (!active() || !path || !*path) return 0;
     if (path[0] == '/') {
@@ -287,7 +289,7 @@ static int below(int dirfd, const char *path, char *full) {
            && (full[directory_length] == '/' || full[directory_length] == 0);
 }
 
-/* Splits off the name; the inode of the directory that has it. */
+/* Returns the inode of the parent directory, and points *name at the last path component. */
 static uint64_t parent(const char *full, const char **name) {
     char above[PATH_MAX];
     struct stat stat;
@@ -298,6 +300,7 @@ static uint64_t parent(const char *full, const char **name) {
     return lstat(above, &stat) == 0 ? stat.st_ino : 0;
 }
 
+/* Hard-links a file into POWERCUT_SIDE/kept, so that its removal can be undone. */
 static void keep(const char *full, ino_t ino) {
     char path[PATH_MAX + 32];
     snprintf(path, sizeof path, "%s/%llu", kept, (unsigned long long)ino);
@@ -390,7 +393,7 @@ int creat64(const char *path, mode_t mode) {
 
 /* ---- write ---- */
 
-/* Whether the descriptor is of a file or directory below; fills in its state. */
+/* Returns true if fd is a tracked file or directory, and fills in *stat. */
 static int is_ours(int fd, struct stat *stat) {
     if (!active() || fstat(fd, stat) != 0 || stat->st_dev != device) return 0;
     if (!S_ISREG(stat->st_mode) && !S_ISDIR(stat->st_mode)) return 0;
@@ -457,7 +460,7 @@ ssize_t pwritev64(int fd, const struct iovec *parts, int count, off64_t at) {
     return write_any(fd, parts, count, at, 1);
 }
 
-/* Callers fall back to write when these are not there. */
+/* These calls fail on tracked files, so that callers fall back to write. */
 ssize_t copy_file_range(int in, off64_t *in_at, int out, off64_t *out_at, size_t n, unsigned flags) {
     struct stat stat;
     if (is_ours(out, &stat)) {
@@ -481,7 +484,7 @@ ssize_t sendfile(int out, int in, off_t *at, size_t n) {
 
 ssize_t sendfile64(int out, int in, off64_t *at, size_t n) { return sendfile(out, in, at, n); }
 
-/* ---- size ---- */
+/* ---- truncate and fallocate ---- */
 
 static int resize(int fd, off_t size, int (*change)(int, int, off_t, off_t), int mode, off_t offset,
                   off_t length) {
@@ -555,7 +558,7 @@ int posix_fallocate64(int fd, off64_t offset, off64_t length) {
     return posix_fallocate(fd, offset, length);
 }
 
-/* ---- mapped files: what counts is msync, or fsync of the file ---- */
+/* ---- mapped files: writes become durable at msync, or at fsync of the file ---- */
 
 #define MAPS 256
 static struct map {
@@ -565,7 +568,8 @@ static struct map {
     off_t offset;
 } maps[MAPS];
 
-/* Notes what the mapped bytes are, as a write that replaces them; the mutex is held. */
+/* Logs the synced content of a mapped range as the old bytes of a WRITE, because later stores to
+   the mapping cannot be intercepted. The caller holds the mutex. */
 static void log_mapped(const struct map *map, const char *from, const char *to,
                        const char *snapshot, uint64_t size) {
     off_t offset = map->offset + (from - map->address);
@@ -611,7 +615,7 @@ int munmap(void *address, size_t length) {
 
 /* ---- sync ---- */
 
-/* Whether the real call is to be made; otherwise *result is the answer. */
+/* Applies sync faults. Returns true if the real sync should run; otherwise sets its *result. */
 static int disk_obeys(uint64_t ino, int *result) {
     __atomic_add_fetch(&faults[SYNCS], 1, __ATOMIC_RELAXED);
     if (faults[SYNC_MICROS]) usleep((useconds_t)faults[SYNC_MICROS]);
@@ -703,9 +707,9 @@ int msync(void *address, size_t length, int flags) {
     return result;
 }
 
-/* ---- names ---- */
+/* ---- directory entries ---- */
 
-/* After the real call: takes the record back if it failed, and lets go of the mutex. */
+/* Finishes a logged system call: cancels its record if it failed, and releases the mutex. */
 static int made(int result, uint64_t at) {
     int error = errno;
     if (result != 0) append(CANCEL, 0, at, 0, 0, NULL, 0);
@@ -746,7 +750,7 @@ static int rename_any(int old_dirfd, const char *old, int new_dirfd, const char 
     if (!ours && !below(new_dirfd, new, to))
         return (int)syscall(SYS_renameat2, old_dirfd, old, new_dirfd, new, flags);
     if (!ours || !below(new_dirfd, new, to) || (flags & RENAME_EXCHANGE)) {
-        errno = EXDEV; /* In or out of the directory: callers copy instead. */
+        errno = EXDEV; /* Untrackable, like a move across file systems: callers copy instead. */
         return -1;
     }
     pthread_mutex_lock(&mutex);
@@ -775,6 +779,7 @@ int renameat2(int old_dirfd, const char *old, int new_dirfd, const char *new, un
     return rename_any(old_dirfd, old, new_dirfd, new, flags);
 }
 
+/* Locks the mutex and logs a new directory entry. made() releases the mutex. */
 static uint64_t log_create(const char *full) {
     const char *name;
     pthread_mutex_lock(&mutex);

@@ -15,32 +15,32 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Accepted, type: string, jsonPath: '.status.conditions[?(@.type=="Accepted")].status', description: Whether all of its names may be served.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: Accepted, type: string, jsonPath: '.status.conditions[?(@.type=="Accepted")].status', description: Whether all of the object's DNS names may be served.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: Records that are to be in DNS, as ExternalDNS has them. The plugin globalname answers them.
+          description: DNS records to publish, in the format of ExternalDNS. The globalname plugin serves them.
           required: [spec]
           properties:
             spec:
               type: object
-              description: What is asked for.
+              description: The records to publish.
               properties:
                 endpoints:
                   type: array
-                  description: A name and a type each.
+                  description: The record sets, each with one name and type.
                   items:
                     type: object
                     required: [dnsName]
                     properties:
-                      dnsName: {type: string, description: The whole name.}
-                      recordType: {type: string, description: "As A, AAAA, CNAME, TXT, MX, SRV; A where it is absent."}
+                      dnsName: {type: string, description: The fully qualified DNS name.}
+                      recordType: {type: string, description: "The record type, such as A, AAAA, CNAME, TXT, MX or SRV. Defaults to A."}
                       targets:
                         type: array
-                        description: "The data of each record, as zone files have it."
+                        description: The data of each record, in zone file syntax.
                         items: {type: string}
-                      recordTTL: {type: integer, format: int64, minimum: 0, description: "How long answers may be kept, in seconds; 300 where it is absent."}
+                      recordTTL: {type: integer, format: int64, minimum: 0, description: The TTL in seconds. Defaults to 300.}
                       setIdentifier: {type: string, description: "Distinguishes several record sets of one name and type. They are served together; of CNAMEs, only the first."}
                       labels: {type: object, additionalProperties: {type: string}, description: Metadata of ExternalDNS. Stored and not interpreted.}
                       providerSpecific:

@@ -16,37 +16,37 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Hostname, type: string, jsonPath: .spec.hostname, description: The name.}
-        - {name: Service, type: string, jsonPath: .spec.service, description: What it stands for.}
-        - {name: Strategy, type: string, jsonPath: .spec.strategy, description: Which members a client is told.}
-        - {name: Accepted, type: string, jsonPath: '.status.conditions[?(@.type=="Accepted")].status', description: Whether all of its names may be served.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: Hostname, type: string, jsonPath: .spec.hostname, description: The DNS name.}
+        - {name: Service, type: string, jsonPath: .spec.service, description: The Service to which the name resolves.}
+        - {name: Strategy, type: string, jsonPath: .spec.strategy, description: The load-balancing strategy.}
+        - {name: Accepted, type: string, jsonPath: '.status.conditions[?(@.type=="Accepted")].status', description: Whether all of the object's DNS names may be served.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: "A DNS name outside of the cluster set for an exported service: it stands for the gateways of the members that export it."
+          description: A DNS name outside clusterset.local for an exported Service. It resolves to the gateways of the member clusters that export the Service.
           required: [spec]
           properties:
             spec:
               type: object
-              description: What is asked for.
+              description: The DNS name and its routing.
               required: [hostname, service]
               properties:
-                hostname: {type: string, description: "The whole name, as shop.example.org. The resolver's Corefile has to serve its zone."}
-                service: {type: string, description: An exported service of the same namespace.}
-                strategy: {type: string, enum: [Nearest, Weighted, Failover, Sticky, Geo], default: Nearest, description: "Nearest: all healthy members, the nearest by measured latency first. Weighted: one, by chance. Failover: the first of members that is healthy. Sticky: one, the same for the same client's network. Geo: those for the client's country or else continent, as the resolver's plugin geoip knows it."}
+                hostname: {type: string, description: "The fully qualified name, such as shop.example.org. The DNS server's Corefile must serve its zone."}
+                service: {type: string, description: The name of an exported Service in the same namespace.}
+                strategy: {type: string, enum: [Nearest, Weighted, Failover, Sticky, Geo], default: Nearest, description: "Chooses the members in a response. Nearest: all healthy members, lowest measured latency first. Weighted: one member, at random by weight. Failover: the first healthy entry of members. Sticky: the same member for each client network. Geo: the members for the client's country or else its continent, according to the geoip plugin."}
                 members:
                   type: array
-                  description: Those that may be answered, in the order of Failover; all that export the service where it is absent.
+                  description: The eligible member clusters, in priority order for Failover. Defaults to all that export the Service.
                   items:
                     type: object
                     required: [cluster]
                     properties:
-                      cluster: {$ref: dev.portolan.ClusterName, description: The member.}
-                      weight: {type: integer, format: int32, minimum: 1, description: "With Weighted, how often it is answered beside the others; 1 where it is absent."}
-                      countries: {type: array, items: {type: string, pattern: "^[A-Za-z]{2}$"}, description: "With Geo, the countries that it is for, by ISO 3166-1: GB."}
-                      continents: {type: array, items: {type: string, enum: [AF, AN, AS, EU, NA, OC, SA]}, description: "With Geo, the continents that it is for."}
-                ttl: {type: integer, format: int32, minimum: 1, maximum: 86400, description: "How long answers may be kept, in seconds; 30 where it is absent."}
+                      cluster: {$ref: dev.portolan.ClusterName, description: The name of the member cluster.}
+                      weight: {type: integer, format: int32, minimum: 1, description: The member's relative share of responses under Weighted. Defaults to 1.}
+                      countries: {type: array, items: {type: string, pattern: "^[A-Za-z]{2}$"}, description: "The countries that the member serves under Geo, as ISO 3166-1 codes such as GB."}
+                      continents: {type: array, items: {type: string, enum: [AF, AN, AS, EU, NA, OC, SA]}, description: The continents that the member serves under Geo.}
+                ttl: {type: integer, format: int32, minimum: 1, maximum: 86400, description: The TTL in seconds. Defaults to 30.}
             status:
               type: object
               description: The outcome of the checks for delegation, ownership and limits.

@@ -16,17 +16,17 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Ready, type: string, function: memberReady, description: Whether the cluster answers.}
-        - {name: Provider, type: string, jsonPath: .spec.provider, description: Who runs it.}
-        - {name: Region, type: string, jsonPath: .spec.region, description: Where it is.}
-        - {name: Nodes, type: string, function: memberNodes, description: How many nodes it has.}
-        - {name: CPU, type: string, jsonPath: .status.allocatable.cpu, description: What its nodes offer.}
-        - {name: Memory, type: string, jsonPath: .status.allocatable.memory, description: What its nodes offer.}
-        - {name: Version, type: string, jsonPath: .status.kubernetesVersion, description: Its Kubernetes version.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How long ago it joined.}
+        - {name: Ready, type: string, function: memberReady, description: Whether the control cluster can reach the member.}
+        - {name: Provider, type: string, jsonPath: .spec.provider, description: The infrastructure provider.}
+        - {name: Region, type: string, jsonPath: .spec.region, description: The cluster's region.}
+        - {name: Nodes, type: string, function: memberNodes, description: The number of nodes.}
+        - {name: CPU, type: string, jsonPath: .status.allocatable.cpu, description: The allocatable CPU of the nodes.}
+        - {name: Memory, type: string, jsonPath: .status.allocatable.memory, description: The allocatable memory of the nodes.}
+        - {name: Version, type: string, jsonPath: .status.kubernetesVersion, description: The Kubernetes version.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the cluster joined.}
         - {name: Nearest, type: string, priority: 1, function: memberNearest, description: The shortest measured round trip to another member.}
-        - {name: Endpoint, type: string, priority: 1, jsonPath: .spec.endpoint, description: Its API server.}
-        - {name: Zones, type: string, priority: 1, function: memberZones, description: Availability zones that it spans.}
+        - {name: Endpoint, type: string, priority: 1, jsonPath: .spec.endpoint, description: The URL of the API server.}
+        - {name: Zones, type: string, priority: 1, function: memberZones, description: The availability zones that the cluster spans.}
       schema:
         openAPIV3Schema:
           type: object
@@ -35,71 +35,71 @@ spec:
           properties:
             spec:
               type: object
-              description: How to reach the cluster and what it is; written by its operator.
+              description: The cluster's connection settings and topology, written by its operator.
               properties:
                 mode: {type: string, enum: [Push, Pull], description: "Push (default): the control cluster connects to the API server. Pull: the agent connects to the control cluster."}
                 endpoint:
                   type: string
                   pattern: "^https?://[^/]+/?$"
-                  description: The cluster's API server, as https://10.0.0.1:6443; may be left out where the Secret has a kubeconfig.
+                  description: The URL of the cluster's API server, such as https://10.0.0.1:6443. Optional if the Secret has a kubeconfig.
                 credentialsRef:
                   type: object
-                  description: The Secret with token or tls.crt and tls.key, and ca.crt; or with kubeconfig alone.
+                  description: "The Secret with the credentials: either kubeconfig alone, or ca.crt together with token or with tls.crt and tls.key."
                   required: [namespace, name]
                   properties:
                     namespace: {type: string, description: The Secret's namespace.}
                     name: {type: string, description: The Secret's name.}
-                provider: {type: string, description: "Who runs the cluster, as aws; spread and selectors use it."}
-                region: {type: string, description: "Where it is, as eu-central-1; spread and selectors use it."}
-                costPerCoreHour: {type: number, format: double, minimum: 0, description: "What a core costs for an hour, in one currency for all members; a policy may weigh it."}
-                carbonIntensity: {type: number, format: double, minimum: 0, description: "Grams of carbon dioxide equivalent per kWh; where it is absent, the mean of the cloud's region."}
+                provider: {type: string, description: "The infrastructure provider, such as aws. Spread rules and selectors use it."}
+                region: {type: string, description: "The region, such as eu-central-1. Spread rules and selectors use it."}
+                costPerCoreHour: {type: number, format: double, minimum: 0, description: "The price of one core for one hour, in the same currency for all members. Policies can score clusters by it."}
+                carbonIntensity: {type: number, format: double, minimum: 0, description: Grams of carbon dioxide equivalent per kWh. Defaults to the mean for the cloud region.}
                 zones:
                   type: array
-                  description: Availability zones that it spans.
+                  description: The availability zones that the cluster spans.
                   x-kubernetes-list-type: set
                   items: {type: string}
                 taints:
                   type: array
-                  description: Keep away work that does not tolerate them.
+                  description: Taints that repel workloads whose policy does not tolerate them.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [key, effect]
                   items:
                     type: object
                     required: [key, effect]
                     properties:
-                      key: {type: string, description: The taint's name.}
-                      value: {type: string, description: Its value; may be empty.}
-                      effect: {type: string, enum: [NoSchedule, NoExecute], description: Whether it keeps new work away (NoSchedule) or drives out what is there as well (NoExecute).}
+                      key: {type: string, description: The taint's key.}
+                      value: {type: string, description: The taint's value. May be empty.}
+                      effect: {type: string, enum: [NoSchedule, NoExecute], description: NoSchedule prevents new placements. NoExecute also evicts running workloads.}
                 storageClasses:
                   type: object
                   description: The federation's storage class names mapped to the cluster's.
                   additionalProperties: {type: string}
                 gateway:
                   type: object
-                  description: Where other members' traffic and probes enter.
+                  description: The entry point for other members' traffic and latency probes.
                   required: [address, port]
                   properties:
                     address: {type: string, description: An IP address.}
-                    port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: Of the HTTP port that answers probes.}
+                    port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The HTTP port that answers probes.}
                 networks:
                   type: array
-                  description: "Networks whose DNS clients count as inside this cluster, as 10.40.0.0/16."
+                  description: The CIDRs whose DNS clients count as inside this cluster, such as 10.40.0.0/16.
                   x-kubernetes-list-type: set
                   items: {type: string}
-                podNetwork: {type: string, description: "The network that its pods are in: clusters that name the same one reach each other's pods without a gateway."}
+                podNetwork: {type: string, description: The name of the pod network. Clusters with the same value reach each other's pods without a gateway.}
             status:
               type: object
-              description: What the system has seen of the cluster.
+              description: The observed state of the cluster.
               properties:
                 conditions:
                   type: array
-                  description: Facts about the cluster; Ready says whether it answers.
+                  description: The cluster's conditions. Ready shows whether the control cluster can reach it.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}
                 appliedTypes:
                   type: array
-                  description: Resource types of which the cluster may hold copies, beyond those that Portolan always watches. A type stays listed until its last copy is deleted.
+                  description: The resource types that may have been propagated to the cluster, beyond those that Portolan always watches. A type stays listed until its last copy is deleted.
                   items: {type: string}
                 adoptable:
                   type: object
@@ -113,7 +113,7 @@ spec:
                 endpoint: {type: string, description: The value of spec.endpoint at which the control cluster last confirmed the clusterId.}
                 agent:
                   type: object
-                  description: The agent's report on itself.
+                  description: The status that the cluster's agent reports.
                   properties:
                     probe:
                       type: object
@@ -122,26 +122,26 @@ spec:
                         address: {type: string, description: An IP address.}
                         port: {type: integer, format: int32, description: An HTTP port.}
                     dnsError: {type: string, description: The reason why clusterset.local does not resolve in the agent's pod; absent if it resolves.}
-                kubernetesVersion: {type: string, description: As its API server gives it.}
+                kubernetesVersion: {type: string, description: The version that the cluster's API server reports.}
                 apis:
                   type: array
-                  description: "The kinds that it serves, as apps/v1/Deployment."
+                  description: The kinds that the cluster serves, such as apps/v1/Deployment.
                   x-kubernetes-list-type: set
                   items: {type: string}
                 nodeShapes:
                   type: array
-                  description: Its nodes, those that are alike counted together.
+                  description: The cluster's nodes, grouped by allocatable and free resources.
                   items:
                     type: object
                     required: [count]
                     properties:
-                      allocatable: {$ref: dev.portolan.Resources, description: What each of them offers to pods.}
-                      free: {$ref: dev.portolan.Resources, description: What is left on each of them.}
-                      count: {type: integer, format: int32, minimum: 1, description: How many there are.}
-                      pool: {type: integer, format: int32, minimum: 0, description: The index of their pool in nodePools.}
+                      allocatable: {$ref: dev.portolan.Resources, description: The allocatable resources of each node.}
+                      free: {$ref: dev.portolan.Resources, description: The free resources of each node.}
+                      count: {type: integer, format: int32, minimum: 1, description: The number of nodes.}
+                      pool: {type: integer, format: int32, minimum: 0, description: The index of the nodes' pool in nodePools.}
                 nodePools:
                   type: array
-                  description: The labels and taints of its nodes, in at most 32 groups.
+                  description: The labels and taints of the cluster's nodes, in at most 32 groups.
                   items:
                     type: object
                     properties:
@@ -164,24 +164,24 @@ spec:
                             key: {type: string, description: The taint's key.}
                             value: {type: string, description: The taint's value.}
                             effect: {type: string, enum: [NoSchedule, NoExecute], description: The effect on pods that do not tolerate it.}
-                allocatable: {$ref: dev.portolan.Resources, description: What all ready nodes offer to pods.}
-                foreign: {$ref: dev.portolan.Resources, description: What pods use that no placement accounts for.}
+                allocatable: {$ref: dev.portolan.Resources, description: The total allocatable resources of the ready nodes.}
+                foreign: {$ref: dev.portolan.Resources, description: The resources used by pods that belong to no Placement.}
                 storage:
                   type: array
-                  description: Its storage classes.
+                  description: The cluster's storage classes.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
                   items:
                     type: object
                     required: [name]
                     properties:
-                      name: {type: string, description: The class' name there.}
-                      provisioner: {type: string, description: What makes its volumes.}
-                      isDefault: {type: boolean, description: Whether claims without a class get it.}
-                      free: {type: string, format: quantity, description: What can still be provisioned.}
+                      name: {type: string, description: The name of the StorageClass in the member.}
+                      provisioner: {type: string, description: The provisioner of the class.}
+                      isDefault: {type: boolean, description: Whether this is the default class.}
+                      free: {type: string, format: quantity, description: The capacity that can still be provisioned.}
                 latency:
                   type: array
-                  description: Round trips that were measured inside it.
+                  description: The measured round-trip times from this cluster to other members.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [to]
                   items:
@@ -197,9 +197,9 @@ spec:
                           fromMillis: {type: number, format: double, description: "The median before the increase, which placement still uses."}
                           lowestMillis: {type: number, format: double, description: The lowest median since the increase.}
                           since: {type: string, format: date-time, description: The start of the increase.}
-                      p99Millis: {type: number, format: double, description: "Their 99th percentile, in milliseconds."}
-                      samples: {type: integer, format: int32, description: How many probes that is.}
-                      measuredAt: {type: string, format: date-time, description: When the last of them ended.}
+                      p99Millis: {type: number, format: double, description: "The 99th percentile of the recent probes, in milliseconds."}
+                      samples: {type: integer, format: int32, description: The number of probes.}
+                      measuredAt: {type: string, format: date-time, description: The time at which the last probe ended.}
                 heartbeat: {type: string, format: date-time, description: The agent's latest heartbeat when AgentReady was last decided. Ordinary heartbeats are not written.}
                 unreachable:
                   type: array

@@ -15,58 +15,58 @@ spec:
       served: true
       storage: true
       additionalPrinterColumns:
-        - {name: Service, type: string, jsonPath: .spec.service, description: The service.}
-        - {name: Cluster, type: string, jsonPath: .spec.cluster, description: The member.}
-        - {name: Ready, type: string, function: serviceReady, description: "Endpoints that are ready, of all."}
-        - {name: Gateways, type: string, function: serviceGateways, description: Where it can be reached from outside.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: Service, type: string, jsonPath: .spec.service, description: The name of the Service.}
+        - {name: Cluster, type: string, jsonPath: .spec.cluster, description: The name of the member cluster.}
+        - {name: Ready, type: string, function: serviceReady, description: The number of ready endpoints and the total.}
+        - {name: Gateways, type: string, function: serviceGateways, description: The addresses that are reachable from outside the member.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: "A service as one member has it, named SERVICE.CLUSTER; written by the system."
+          description: The observed state of one Service in one member cluster, named SERVICE.CLUSTER. Portolan writes it.
           required: [spec]
           properties:
             spec:
               type: object
-              description: What the member reports.
+              description: The Service as the member reports it.
               required: [service, cluster]
               properties:
                 service: {type: string, description: The service's name.}
-                cluster: {$ref: dev.portolan.ClusterName, description: The member.}
-                headless: {type: boolean, description: Whether it has no cluster IP on purpose.}
+                cluster: {$ref: dev.portolan.ClusterName, description: The name of the member cluster.}
+                headless: {type: boolean, description: Whether the Service is headless.}
                 ports:
                   type: array
-                  description: Its ports.
+                  description: The service's ports.
                   items: {$ref: io.x-k8s.multicluster.ServicePort}
                 clusterIps:
                   type: array
-                  description: Its virtual addresses inside the member.
+                  description: The Service's virtual IPs inside the member.
                   items: {type: string}
                 importIps:
                   type: array
-                  description: Addresses of the derived service that imports it into this member.
+                  description: The IPs of the derived Service that imports the service into this member.
                   items: {type: string}
                 gatewayAddresses:
                   type: array
-                  description: Where it can be reached from outside the member.
+                  description: The addresses at which the Service is reachable from outside the member.
                   items: {type: string}
                 endpoints:
                   type: array
-                  description: The addresses behind it.
+                  description: The Service's endpoints.
                   items:
                     type: object
                     required: [address]
                     properties:
                       address: {type: string, description: An IP address.}
-                      hostname: {type: string, description: The name that it has in a headless service.}
-                      ready: {type: boolean, description: Whether it takes traffic.}
+                      hostname: {type: string, description: The endpoint's host name in a headless Service.}
+                      ready: {type: boolean, description: Whether the endpoint is ready for traffic.}
                       nodeName: {type: string, description: The node of the pod.}
                       zone: {type: string, description: The zone of that node.}
                       ports:
                         type: array
                         description: "The ports that the endpoint listens on, if they differ from targetPorts."
                         items: {$ref: io.x-k8s.multicluster.ServicePort}
-                answer: {type: string, enum: ["", gateways], description: "What DNS answers with: gateways, or empty for the usual."}
+                answer: {type: string, enum: ["", gateways], description: The annotation portolan.dev/answer. The value gateways makes DNS return gateway addresses. Empty for the default behaviour.}
                 labels:
                   type: object
                   description: The service's labels.
@@ -75,21 +75,21 @@ spec:
                   type: array
                   description: "The ports by the same names, with the numbers that the endpoints listen on."
                   items: {$ref: io.x-k8s.multicluster.ServicePort}
-                sessionAffinitySeconds: {type: integer, format: int32, minimum: 1, maximum: 86400, description: For how long a client stays at one endpoint; absent where it does not.}
-                exportedAt: {type: string, format: date-time, description: Since when the member has a ServiceExport of its own for it.}
-                servingSince: {type: string, format: date-time, description: Since when it has had ready endpoints.}
-                drained: {type: boolean, description: Whether it gets no new clients here while others can take them.}
+                sessionAffinitySeconds: {type: integer, format: int32, minimum: 1, maximum: 86400, description: The timeout of ClientIP session affinity. Absent without affinity.}
+                exportedAt: {type: string, format: date-time, description: The creation time of the member's own ServiceExport.}
+                servingSince: {type: string, format: date-time, description: The time since which the Service has had ready endpoints.}
+                drained: {type: boolean, description: Whether new clients go to other members whenever possible.}
                 exportedMetadata:
                   type: object
-                  description: What its exports give to the imports.
+                  description: The metadata that the exports give to the ServiceImports.
                   properties:
                     labels:
                       type: object
-                      description: Their labels.
+                      description: The exported labels.
                       additionalProperties: {type: string}
                     annotations:
                       type: object
-                      description: Their annotations.
+                      description: The exported annotations.
                       additionalProperties: {type: string}
                 externalName: {type: boolean, description: "Whether the Service is of type ExternalName, which cannot be exported."}
                 traffic:

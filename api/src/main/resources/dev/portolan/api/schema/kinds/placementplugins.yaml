@@ -14,19 +14,19 @@ spec:
       served: true
       storage: true
       additionalPrinterColumns:
-        - {name: Address, type: string, jsonPath: .spec.address, description: Where it listens.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: Address, type: string, jsonPath: .spec.address, description: The plugin's address.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: "A program that has a say in placing: it serves portolan.plugin.v1.PlacementPlugin over gRPC. Policies name it in spec.plugins."
+          description: An external gRPC service that filters and scores clusters. It implements portolan.plugin.v1.PlacementPlugin. Policies enable it in spec.plugins.
           required: [spec]
           properties:
             spec:
               type: object
-              description: How it is reached.
+              description: The plugin's connection settings.
               required: [address]
               properties:
-                address: {type: string, description: "Where it listens, as host:port."}
-                caCertificate: {type: string, description: "PEM of whoever signed its certificate; without one it is spoken to in plain text."}
-                timeout: {type: string, description: "After which a decision is made without its answer, as PT1S, which it is where it is absent."}
+                address: {type: string, description: "The plugin's address, as host:port."}
+                caCertificate: {type: string, description: "The PEM certificate of the CA that signed the plugin's certificate. Without it, the connection does not use TLS."}
+                timeout: {type: string, description: "The time after which scheduling proceeds without a response, as an ISO 8601 duration. Defaults to PT1S."}

@@ -16,29 +16,29 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Selects, type: string, function: policySelects, description: The objects that it is for.}
-        - {name: Replicas, type: string, function: policyReplicas, description: How replicas are divided.}
-        - {name: Accepted, type: string, jsonPath: '.status.conditions[?(@.type=="Accepted")].status', description: Whether the policy is in force.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
-        - {name: Priority, type: integer, priority: 1, jsonPath: .spec.priority, description: Its rank among policies for one object.}
-        - {name: Author, type: string, priority: 1, jsonPath: .status.author.user, description: The user whose rights the policy uses.}
-        - {name: Message, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Accepted")].message', description: How many objects it selects.}
+        - {name: Selects, type: string, function: policySelects, description: The objects that the policy selects.}
+        - {name: Replicas, type: string, function: policyReplicas, description: The strategy for dividing replicas.}
+        - {name: Accepted, type: string, jsonPath: '.status.conditions[?(@.type=="Accepted")].status', description: Whether the policy is accepted and in effect.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
+        - {name: Priority, type: integer, priority: 1, jsonPath: .spec.priority, description: The precedence among policies that select the same object.}
+        - {name: Author, type: string, priority: 1, jsonPath: .status.author.user, description: The user with whose RBAC permissions the policy acts.}
+        - {name: Message, type: string, priority: 1, jsonPath: '.status.conditions[?(@.type=="Accepted")].message', description: The number of selected objects.}
       schema:
         openAPIV3Schema:
           type: object
-          description: Says which objects of its namespace are placed, where to, and how their replicas are divided.
+          description: Selects objects in its namespace, chooses the member clusters to propagate them to, and divides their replicas.
           required: [spec]
           properties:
-            spec: {$ref: dev.portolan.PlacementPolicySpec, description: "What is to be placed, and how."}
+            spec: {$ref: dev.portolan.PlacementPolicySpec, description: The objects to place and the rules for placing them.}
             status:
               type: object
-              description: What has become of the policy.
+              description: The observed state of the policy.
               properties:
-                author: {$ref: dev.portolan.PolicyAuthor, description: The user whose rights the policy uses.}
+                author: {$ref: dev.portolan.PolicyAuthor, description: The user with whose RBAC permissions the policy acts.}
                 conditions:
                   type: array
-                  description: Facts about the policy; Accepted says whether it is in force.
+                  description: The policy's conditions. Accepted shows whether it is in effect.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}
-                selected: {type: integer, format: int32, minimum: 0, description: For how many objects it is in force.}
+                selected: {type: integer, format: int32, minimum: 0, description: The number of objects to which the policy applies.}

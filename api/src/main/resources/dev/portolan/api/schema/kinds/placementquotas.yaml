@@ -16,13 +16,13 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Used, type: string, function: quotaUsed, description: What is reserved of what may be over all clusters.}
-        - {name: Per Cluster, type: string, function: quotaClusters, description: What is reserved of what may be on single clusters.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: Used, type: string, function: quotaUsed, description: The usage and limits over all clusters.}
+        - {name: Per Cluster, type: string, function: quotaClusters, description: The usage and limits on individual clusters.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: "Limits what the placements of its namespace may reserve over the whole federation. Of several in a namespace each holds. What runs already is never taken away."
+          description: Limits the resources that a namespace's placements may reserve across the federation. All quotas of a namespace apply. Running replicas are never evicted.
           required: [spec]
           properties:
             spec:
@@ -30,27 +30,27 @@ spec:
               description: The limits.
               properties:
                 hard:
-                  description: "The most over all clusters together, named as in a ResourceQuota: pods, requests.cpu, requests.memory, requests.ephemeral-storage, or an extended resource, as requests.nvidia.com/gpu."
+                  description: "The limits on the sum over all clusters, with the keys of a ResourceQuota: pods, requests.cpu, requests.memory, requests.ephemeral-storage, or an extended resource such as requests.nvidia.com/gpu."
                   $ref: dev.portolan.Resources
                 perCluster:
                   type: array
-                  description: "The most on each cluster. The first entry that names a cluster counts."
+                  description: The limits on individual clusters. The first matching entry applies.
                   items:
                     type: object
                     required: [hard]
                     properties:
                       clusters:
-                        description: The clusters that each have these limits; all where it is absent.
+                        description: The clusters to which these limits apply separately. Defaults to all.
                         $ref: dev.portolan.ClusterAffinity
                       hard:
-                        description: "The most on each of them, named as in spec.hard."
+                        description: The limits on each matching cluster, with the same keys as spec.hard.
                         $ref: dev.portolan.Resources
             status:
               type: object
-              description: What is reserved of the limits.
+              description: The current usage of the quota.
               properties:
-                hard: {$ref: dev.portolan.Resources, description: The limits over all clusters that are in force.}
-                used: {$ref: dev.portolan.Resources, description: What placements of the namespace have reserved of them.}
+                hard: {$ref: dev.portolan.Resources, description: The enforced limits over all clusters.}
+                used: {$ref: dev.portolan.Resources, description: The resources that the namespace's placements reserve over all clusters.}
                 clusters:
                   type: array
                   description: The clusters that have limits of their own.
@@ -60,6 +60,6 @@ spec:
                     type: object
                     required: [cluster]
                     properties:
-                      cluster: {$ref: dev.portolan.ClusterName, description: The cluster.}
-                      hard: {$ref: dev.portolan.Resources, description: The limits in force there.}
-                      used: {$ref: dev.portolan.Resources, description: What placements of the namespace have reserved there.}
+                      cluster: {$ref: dev.portolan.ClusterName, description: The name of the member cluster.}
+                      hard: {$ref: dev.portolan.Resources, description: The enforced limits on this cluster.}
+                      used: {$ref: dev.portolan.Resources, description: The resources that the namespace's placements reserve on this cluster.}

@@ -16,149 +16,149 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Workload, type: string, function: placementWorkload, description: What is placed.}
-        - {name: Replicas, type: integer, jsonPath: .spec.replicas, description: How many were asked for.}
-        - {name: Clusters, type: string, function: placementClusters, description: Where it is placed.}
-        - {name: Ready, type: string, function: placementReady, description: "Ready replicas of those placed; for an object without pods, clusters that have it."}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old the placement is.}
-        - {name: Policy, type: string, priority: 1, jsonPath: .spec.policy, description: What asked for it.}
-        - {name: Reason, type: string, priority: 1, jsonPath: .status.reason, description: Why it is there.}
+        - {name: Workload, type: string, function: placementWorkload, description: The placed object.}
+        - {name: Replicas, type: integer, jsonPath: .spec.replicas, description: The desired number of replicas.}
+        - {name: Clusters, type: string, function: placementClusters, description: The assigned clusters.}
+        - {name: Ready, type: string, function: placementReady, description: "The ready replicas out of those placed. For an object without pods, the clusters that have it."}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
+        - {name: Policy, type: string, priority: 1, jsonPath: .spec.policy, description: The policy that selects the workload.}
+        - {name: Reason, type: string, priority: 1, jsonPath: .status.reason, description: A summary of the decision.}
       schema:
         openAPIV3Schema:
           type: object
-          description: A decision in force and what has become of it; written by the system.
+          description: The committed scheduling decision for one workload, and its status in each cluster. Portolan writes it.
           required: [spec]
           properties:
             spec:
               type: object
-              description: The decision.
+              description: The scheduling decision.
               required: [workload]
               properties:
                 workload: {$ref: dev.portolan.Workload, description: The object that is placed.}
-                policy: {type: string, description: The policy that asked for it.}
-                replicas: {type: integer, format: int32, minimum: 0, description: How many replicas were asked for.}
-                request: {$ref: dev.portolan.Resources, description: What one pod requests; a cluster's reservation is this times its replicas.}
+                policy: {type: string, description: The policy that selects the workload.}
+                replicas: {type: integer, format: int32, minimum: 0, description: The desired number of replicas.}
+                request: {$ref: dev.portolan.Resources, description: The resource requests of one pod. A cluster's reservation is this times its replicas.}
                 clusters:
                   type: array
-                  description: Where it goes.
+                  description: The assigned clusters and their replicas.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [cluster]
                   items: {$ref: dev.portolan.ClusterReplicas}
                 dependencies:
                   type: array
-                  description: Objects that are carried to the same clusters.
+                  description: The objects that are propagated to the same clusters.
                   items:
                     type: object
                     required: [plural, name]
                     properties:
                       group: {type: string, description: The API group; empty for the core group.}
-                      plural: {type: string, description: "The plural of the kind, as configmaps."}
+                      plural: {type: string, description: "The plural resource name, such as configmaps."}
                       name: {type: string, description: The object's name.}
-                basedOn: {type: string, pattern: "^[0-9]+$", description: The revision of the fleet that the decision was made on.}
-                madeAt: {type: string, format: date-time, description: When the decision was made.}
-                turn: {type: integer, format: int32, minimum: 0, description: How many decisions were made on the same revision before it.}
+                basedOn: {type: string, pattern: "^[0-9]+$", description: The resourceVersion of the state that the scheduler saw.}
+                madeAt: {type: string, format: date-time, description: The time of the decision.}
+                turn: {type: integer, format: int32, minimum: 0, description: The number of earlier decisions that were based on the same revision.}
             status:
               type: object
-              description: What has become of the decision.
+              description: The explanation and the observed state of the placement.
               properties:
                 conditions:
                   type: array
-                  description: "Facts about it: Scheduled, Applied, Healthy."
+                  description: The conditions Scheduled, Applied and Healthy.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}
-                unplaced: {type: integer, format: int32, minimum: 0, description: Replicas that no cluster had room for.}
+                unplaced: {type: integer, format: int32, minimum: 0, description: The number of replicas that no cluster had capacity for.}
                 reason: {type: string, description: The decision in one sentence.}
                 verdicts:
                   type: array
-                  description: "What the decision says of the clusters with the most replicas and of the best that were not needed; `portolan explain` tells of all."
+                  description: The filter and score results for the clusters with the most replicas and for the best unused clusters. `portolan explain` shows all clusters.
                   items:
                     type: object
                     required: [cluster]
                     properties:
-                      cluster: {$ref: dev.portolan.ClusterName, description: The cluster.}
-                      replicas: {type: integer, format: int32, description: How many it got.}
-                      fits: {type: integer, format: int32, description: How many it could take; -1 where that was not counted.}
-                      total: {type: number, format: double, description: "The weighted sum of its scores, 0 to 100."}
+                      cluster: {$ref: dev.portolan.ClusterName, description: The name of the member cluster.}
+                      replicas: {type: integer, format: int32, description: The number of replicas assigned to the cluster.}
+                      fits: {type: integer, format: int32, description: "The number of replicas that would fit, or -1 if it was not computed."}
+                      total: {type: number, format: double, description: "The weighted sum of the scores, from 0 to 100."}
                       scores:
                         type: array
-                        description: Each score.
+                        description: The individual scores.
                         items:
                           type: object
                           properties:
-                            name: {type: string, description: What is scored.}
+                            name: {type: string, description: The scoring criterion.}
                             value: {type: number, format: double, description: 0 (worst) to 100 (best).}
-                            weight: {type: number, format: double, description: How much it counts.}
-                            detail: {type: string, description: The measured number behind it with its unit.}
-                      refusedBy: {type: string, description: The filter that refused the cluster; empty where none did.}
-                      reason: {type: string, description: Why it was refused or got what it got.}
+                            weight: {type: number, format: double, description: The weight of the score in the total.}
+                            detail: {type: string, description: The underlying measurement with its unit.}
+                      refusedBy: {type: string, description: The filter that rejected the cluster. Empty if none did.}
+                      reason: {type: string, description: An explanation of the rejection or the assignment.}
                 refusals:
                   type: object
-                  description: How many clusters each filter refused.
+                  description: The number of clusters that each filter rejected.
                   additionalProperties: {type: integer, format: int32}
                 clusters:
                   type: array
-                  description: What each cluster reports.
+                  description: The workload's status in each cluster.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [cluster]
                   items:
                     type: object
                     required: [cluster]
                     properties:
-                      cluster: {$ref: dev.portolan.ClusterName, description: The cluster.}
-                      applied: {type: string, pattern: "^[0-9]+$", description: The revision of the template that it has.}
-                      ready: {type: integer, format: int32, description: Ready replicas.}
-                      observed: {$ref: dev.portolan.Resources, description: What its pods use there.}
-                      message: {type: string, description: What keeps it from being applied or ready.}
-                      pending: {type: integer, format: int32, description: Pods that no node there takes.}
-                      pendingSince: {type: string, format: date-time, description: When the first of them was refused; after five minutes they are placed anew.}
+                      cluster: {$ref: dev.portolan.ClusterName, description: The name of the member cluster.}
+                      applied: {type: string, pattern: "^[0-9]+$", description: The revision of the template that the cluster has applied.}
+                      ready: {type: integer, format: int32, description: The number of ready replicas.}
+                      observed: {$ref: dev.portolan.Resources, description: The resources that the workload's pods use in the cluster.}
+                      message: {type: string, description: The reason why the workload is not applied or not ready.}
+                      pending: {type: integer, format: int32, description: The number of unschedulable pods.}
+                      pendingSince: {type: string, format: date-time, description: The time at which the first pod became unschedulable. The replicas are rescheduled five minutes later.}
                       refusal:
                         type: object
                         description: Present if the cluster refuses to create pods, or did so recently.
                         required: [since]
                         properties:
-                          accepted: {type: integer, format: int32, minimum: 0, description: The number of pods that it did create. Its share is limited to this.}
-                          message: {type: string, description: The cluster's own words.}
-                          since: {type: string, format: date-time, description: When the refusal was first seen. The refused replicas move 15 seconds later.}
-                          retryAt: {type: string, format: date-time, description: When the cluster may get more replicas again.}
+                          accepted: {type: integer, format: int32, minimum: 0, description: The number of pods that the cluster did create. Its share of the replicas is limited to this.}
+                          message: {type: string, description: The cluster's error message.}
+                          since: {type: string, format: date-time, description: The time at which the refusal was first seen. The refused replicas move 15 seconds later.}
+                          retryAt: {type: string, format: date-time, description: The time from which the cluster may get more replicas again.}
                 history:
                   type: array
-                  description: "Decisions of the past, the newest first."
+                  description: The recent decisions, newest first.
                   items:
                     type: object
                     properties:
-                      at: {type: string, format: date-time, description: When it was decided.}
+                      at: {type: string, format: date-time, description: The time of the decision.}
                       clusters:
                         type: array
-                        description: Where to.
+                        description: The assigned clusters and their replicas.
                         items: {$ref: dev.portolan.ClusterReplicas}
-                      reason: {type: string, description: Why.}
+                      reason: {type: string, description: A summary of the decision.}
                 retainedVolumes:
                   type: array
                   description: The number of replicas with volumes, for each cluster that is assigned fewer now. Replicas resume there.
                   items: {$ref: dev.portolan.ClusterReplicas}
                 nominated:
                   type: array
-                  description: Room that others make for replicas without a place.
+                  description: The unplaced replicas for which preemption is freeing capacity, by cluster.
                   items: {$ref: dev.portolan.ClusterReplicas}
-                preempted: {type: integer, format: int32, description: "How many of the unplaced replicas have given way to others, and do not run on where they were."}
+                preempted: {type: integer, format: int32, description: The number of unplaced replicas that were preempted. They do not keep running in their previous cluster.}
                 opinions:
                   type: array
-                  description: What plug-ins said when it was decided.
+                  description: The responses of placement plugins at the time of the decision.
                   items:
                     type: object
                     required: [plugin]
                     properties:
-                      plugin: {type: string, description: The PlacementPlugin.}
-                      at: {type: string, format: date-time, description: When it said so.}
-                      fault: {type: string, description: Why there was no newer answer.}
+                      plugin: {type: string, description: The name of the PlacementPlugin.}
+                      at: {type: string, format: date-time, description: The time of the response.}
+                      fault: {type: string, description: "The error of the latest call, if it failed."}
                       clusters:
                         type: array
-                        description: What it said of each cluster.
+                        description: The plugin's result for each cluster.
                         items:
                           type: object
                           required: [cluster]
                           properties:
-                            cluster: {$ref: dev.portolan.ClusterName, description: The cluster.}
+                            cluster: {$ref: dev.portolan.ClusterName, description: The name of the member cluster.}
                             score: {type: number, format: double, description: 0 (worst) to 100 (best).}
-                            refusal: {type: string, description: Why nothing new may be placed there.}
+                            refusal: {type: string, description: The reason why the cluster must get no new replicas.}

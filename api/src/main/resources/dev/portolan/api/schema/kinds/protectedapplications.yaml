@@ -16,29 +16,29 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Phase, type: string, jsonPath: .status.phase, description: What is happening.}
-        - {name: Primary, type: string, jsonPath: .status.primary, description: The member that may write.}
-        - {name: Epoch, type: integer, jsonPath: .status.epoch, description: How often the right to write has moved.}
-        - {name: Lag, type: string, function: protectedLag, description: How far each copy is behind.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
-        - {name: Policy, type: string, priority: 1, jsonPath: .spec.policyRef, description: Its ReplicationPolicy.}
-        - {name: Reason, type: string, priority: 1, jsonPath: .status.reason, description: Why it is in this phase.}
+        - {name: Phase, type: string, jsonPath: .status.phase, description: The phase of protection or recovery.}
+        - {name: Primary, type: string, jsonPath: .status.primary, description: The member cluster that has write access.}
+        - {name: Epoch, type: integer, jsonPath: .status.epoch, description: "The fencing epoch, which increases with each change of primary."}
+        - {name: Lag, type: string, function: protectedLag, description: The replication lag of each copy.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
+        - {name: Policy, type: string, priority: 1, jsonPath: .spec.policyRef, description: The name of the ReplicationPolicy.}
+        - {name: Reason, type: string, priority: 1, jsonPath: .status.reason, description: The reason for the current phase.}
       schema:
         openAPIV3Schema:
           type: object
-          description: Which volumes belong together and what protects them.
+          description: A workload whose volumes are replicated to other member clusters for disaster recovery.
           required: [spec]
           properties:
             spec:
               type: object
-              description: What the application's team writes.
+              description: The workload to protect, its volume groups and its replication policy.
               required: [policyRef, workload]
               properties:
                 policyRef: {type: string, description: The name of a ReplicationPolicy.}
-                workload: {$ref: dev.portolan.Workload, description: The StatefulSet or Deployment that writes.}
+                workload: {$ref: dev.portolan.Workload, description: The StatefulSet or Deployment that writes the volumes.}
                 groups:
                   type: array
-                  description: "Volumes that are cut, copied and failed over together; one group named default with every claim where it is absent."
+                  description: Groups of volumes that are snapshotted, replicated and failed over together. Defaults to one group named default with all claims.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
                   items:
@@ -46,33 +46,33 @@ spec:
                     required: [name]
                     properties:
                       name: {type: string, pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$", description: The group's name.}
-                      pvcSelector: {$ref: dev.portolan.LabelSelector, description: Over the labels of the workload's claims.}
-                preferredMember: {$ref: dev.portolan.ClusterName, description: Where the writer is preferred; failback returns it there.}
+                      pvcSelector: {$ref: dev.portolan.LabelSelector, description: A label selector over the workload's PersistentVolumeClaims.}
+                preferredMember: {$ref: dev.portolan.ClusterName, description: The preferred primary cluster. A failback returns the workload there.}
             status:
               type: object
-              description: What the system knows.
+              description: The observed state of replication.
               properties:
-                primary: {$ref: dev.portolan.ClusterName, description: "The member that may write, if one may."}
-                epoch: {type: integer, format: int64, minimum: 0, description: How often the right to write has moved.}
-                phase: {type: string, enum: ["", Protecting, Protected, FailingOver, FailingBack, Fenced], description: What is happening.}
-                reason: {type: string, description: Why.}
+                primary: {$ref: dev.portolan.ClusterName, description: "The member cluster that has write access, if any."}
+                epoch: {type: integer, format: int64, minimum: 0, description: "The fencing epoch, which increases with each change of primary."}
+                phase: {type: string, enum: ["", Protecting, Protected, FailingOver, FailingBack, Fenced], description: The phase of protection or recovery.}
+                reason: {type: string, description: The reason for the current phase.}
                 replicas:
                   type: array
-                  description: What each copy holds.
+                  description: The state of each copy of the volumes.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [member]
                   items:
                     type: object
                     required: [member]
                     properties:
-                      member: {$ref: dev.portolan.ClusterName, description: Where the copy is.}
-                      generation: {type: integer, format: int64, minimum: 0, description: Its newest complete generation.}
-                      cutTime: {type: string, format: date-time, description: When the primary cut that.}
-                      lagSeconds: {type: integer, format: int64, description: How far the copy is behind.}
-                      verified: {type: boolean, description: Whether its content was checked against the primary's digest.}
+                      member: {$ref: dev.portolan.ClusterName, description: The member cluster that holds the copy.}
+                      generation: {type: integer, format: int64, minimum: 0, description: The number of the copy's latest complete snapshot.}
+                      cutTime: {type: string, format: date-time, description: The time at which the primary took that snapshot.}
+                      lagSeconds: {type: integer, format: int64, description: The replication lag in seconds.}
+                      verified: {type: boolean, description: Whether the content was checked against the primary's digest.}
                 conditions:
                   type: array
-                  description: Facts about the application.
+                  description: The application's conditions.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}

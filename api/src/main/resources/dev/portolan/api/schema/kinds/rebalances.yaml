@@ -15,34 +15,34 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Phase, type: string, jsonPath: .status.phase, description: How far it is.}
-        - {name: Moved, type: integer, jsonPath: .status.moved, description: How many replicas were moved.}
-        - {name: Gain, type: integer, jsonPath: .status.gain, description: How many points better the placement of all is for it.}
-        - {name: Message, type: string, jsonPath: .status.message, description: What it does or why it ended.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: Phase, type: string, jsonPath: .status.phase, description: The current phase.}
+        - {name: Moved, type: integer, jsonPath: .status.moved, description: The number of replicas moved.}
+        - {name: Gain, type: integer, jsonPath: .status.gain, description: "The improvement of the overall placement, in score points."}
+        - {name: Message, type: string, jsonPath: .status.message, description: The current activity or the reason why the run ended.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: "Asks for workloads to be moved to clusters where they are better for all together, in waves: `portolan rebalance --dry-run` says which."
+          description: A request to move replicas in batches (waves) to improve the placement of all workloads together. `portolan rebalance --dry-run` previews the moves.
           properties:
             spec:
               type: object
-              description: How much may be disturbed.
+              description: The disruption budget and the schedule.
               properties:
-                replicas: {type: integer, format: int32, minimum: 1, description: The most that are moved at a time; the next follow when these are ready. 10 where it is absent.}
-                waves: {type: integer, format: int32, minimum: 1, description: How often that is done at most. 100 where it is absent.}
-                every: {type: string, description: "How long after its end it begins anew, as PT1H; once where it is absent."}
+                replicas: {type: integer, format: int32, minimum: 1, description: The maximum number of replicas in one wave. The next wave starts when they are ready. Defaults to 10.}
+                waves: {type: integer, format: int32, minimum: 1, description: The maximum number of waves in one run. Defaults to 100.}
+                every: {type: string, description: "The delay between the end of one run and the start of the next, such as PT1H. Omit it to run once."}
             status:
               type: object
-              description: What has become of it.
+              description: The progress of the latest run.
               properties:
-                phase: {type: string, enum: [Pending, Running, Done, Stopped], description: How far it is.}
-                waves: {type: integer, format: int32, description: How many were begun.}
-                moved: {type: integer, format: int32, description: How many replicas were moved.}
-                gain: {type: integer, format: int64, description: How many points better the placement of all is for it.}
+                phase: {type: string, enum: [Pending, Running, Done, Stopped], description: The current phase.}
+                waves: {type: integer, format: int32, description: The number of waves started.}
+                moved: {type: integer, format: int32, description: The number of replicas moved.}
+                gain: {type: integer, format: int64, description: "The improvement of the overall placement, in score points."}
                 moving:
                   type: array
-                  description: Placements of the last wave.
+                  description: The Placements of the latest wave.
                   items: {type: string}
-                since: {type: string, format: date-time, description: When it came into its phase or began its last wave.}
-                message: {type: string, description: What it does or why it ended.}
+                since: {type: string, format: date-time, description: The time of the last phase change or the start of the latest wave.}
+                message: {type: string, description: The current activity or the reason why the run ended.}

@@ -16,40 +16,40 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Type, type: string, jsonPath: .spec.type, description: What is asked for.}
-        - {name: Application, type: string, jsonPath: .spec.application, description: For which application.}
-        - {name: Target, type: string, jsonPath: .spec.target, description: Where to.}
-        - {name: Phase, type: string, jsonPath: .status.phase, description: How far it is.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
-        - {name: Message, type: string, priority: 1, jsonPath: .status.message, description: What has happened.}
+        - {name: Type, type: string, jsonPath: .spec.type, description: The type of the operation.}
+        - {name: Application, type: string, jsonPath: .spec.application, description: The name of the ProtectedApplication.}
+        - {name: Target, type: string, jsonPath: .spec.target, description: The target member cluster.}
+        - {name: Phase, type: string, jsonPath: .status.phase, description: The current phase.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
+        - {name: Message, type: string, priority: 1, jsonPath: .status.message, description: The latest status message.}
       schema:
         openAPIV3Schema:
           type: object
-          description: One act of recovery that a person asks for; it is carried out once.
+          description: A request for one disaster recovery operation on a ProtectedApplication. It runs once.
           required: [spec]
           properties:
             spec:
               type: object
-              description: What is asked for.
+              description: The requested operation.
               required: [application, type]
               properties:
                 application: {type: string, description: The ProtectedApplication in the same namespace.}
-                type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore], description: "Failover: the primary is lost. Relocate: a planned move. Failback: back to the preferred member. Drill: a trial beside the primary. Restore: an older generation."}
-                target: {$ref: dev.portolan.ClusterName, description: The member to go to; the best copy where it is absent.}
-                expectedEpoch: {type: integer, format: int64, minimum: 0, description: Refuses the operation where the application has another epoch by then.}
-                acceptDataLoss: {type: boolean, default: false, description: Goes on where writes after the newest copy would be lost.}
-                generation: {type: integer, format: int64, minimum: 1, description: "For Restore and Drill, the generation to start from; the newest where it is absent."}
+                type: {type: string, enum: [Failover, Relocate, Failback, Drill, Restore], description: Failover replaces a lost primary. Relocate is a planned move. Failback returns to the preferred member. Drill tests recovery while the primary keeps running. Restore returns to an older snapshot.}
+                target: {$ref: dev.portolan.ClusterName, description: The target member cluster. Defaults to the one with the best copy.}
+                expectedEpoch: {type: integer, format: int64, minimum: 0, description: A precondition. The operation is rejected if the application has a different epoch.}
+                acceptDataLoss: {type: boolean, default: false, description: Whether to proceed even if writes made after the latest copy would be lost.}
+                generation: {type: integer, format: int64, minimum: 1, description: The snapshot generation from which Restore and Drill start. Defaults to the latest.}
             status:
               type: object
-              description: What has become of it.
+              description: The progress of the operation.
               properties:
-                phase: {type: string, enum: ["", Pending, Running, Succeeded, Failed], description: How far it is.}
-                message: {type: string, description: What has happened or is waited for.}
-                startTime: {type: string, format: date-time, description: When it started.}
-                completionTime: {type: string, format: date-time, description: When it ended.}
+                phase: {type: string, enum: ["", Pending, Running, Succeeded, Failed], description: The current phase.}
+                message: {type: string, description: A description of the latest step or of what the operation is waiting for.}
+                startTime: {type: string, format: date-time, description: The time at which the operation started.}
+                completionTime: {type: string, format: date-time, description: The time at which the operation ended.}
                 conditions:
                   type: array
-                  description: Facts about the operation.
+                  description: The operation's conditions.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: dev.portolan.Condition}

@@ -15,37 +15,37 @@ spec:
       served: true
       storage: true
       additionalPrinterColumns:
-        - {name: RPO, type: string, jsonPath: .spec.rpo, description: How old the newest copy may be.}
-        - {name: Replicas, type: integer, jsonPath: .spec.replicas, description: Copies beside the primary.}
-        - {name: Spread, type: string, jsonPath: .spec.spreadBy, description: What primary and copies must not share.}
-        - {name: AutoFailover, type: boolean, jsonPath: .spec.autoFailover.enabled, description: Whether it fails over without a person.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: RPO, type: string, jsonPath: .spec.rpo, description: The recovery point objective.}
+        - {name: Replicas, type: integer, jsonPath: .spec.replicas, description: The number of copies in addition to the primary.}
+        - {name: Spread, type: string, jsonPath: .spec.spreadBy, description: The failure domain that the primary and the copies must not share.}
+        - {name: AutoFailover, type: boolean, jsonPath: .spec.autoFailover.enabled, description: Whether failover is automatic.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: How volumes are protected; written by the platform's team.
+          description: The rules for replicating and failing over protected volumes. The platform team writes it, and ProtectedApplications refer to it.
           required: [spec]
           properties:
             spec:
               type: object
-              description: The rules.
+              description: The replication settings.
               properties:
-                rpo: {$ref: dev.portolan.Duration, default: 5m, description: "How old the newest copy may be, as 5m."}
-                replicas: {type: integer, format: int32, minimum: 1, default: 1, description: Copies beside the primary.}
-                spreadBy: {type: string, enum: [cluster, region, provider], default: region, description: The topology that primary and copies must not share.}
+                rpo: {$ref: dev.portolan.Duration, default: 5m, description: "The recovery point objective: the maximum age of the latest copy, such as 5m."}
+                replicas: {type: integer, format: int32, minimum: 1, default: 1, description: The number of copies in addition to the primary.}
+                spreadBy: {type: string, enum: [cluster, region, provider], default: region, description: The failure domain that the primary and the copies must not share.}
                 fencing:
                   type: object
-                  description: How an old primary is kept from writing.
+                  description: The settings that stop a former primary from writing.
                   properties:
-                    leaseTtl: {$ref: dev.portolan.Duration, default: 30s, description: How long a primary may write without hearing from the control cluster.}
+                    leaseTtl: {$ref: dev.portolan.Duration, default: 30s, description: The time for which a primary may write without a lease renewal from the control cluster.}
                 autoFailover:
                   type: object
-                  description: Failover without a person.
+                  description: The settings for automatic failover.
                   properties:
-                    enabled: {type: boolean, default: false, description: Whether there is one.}
-                    after: {$ref: dev.portolan.Duration, default: 10m, description: How long the primary's member must have been lost.}
-                    maxLag: {$ref: dev.portolan.Duration, description: A copy that is further behind is not promoted by itself.}
+                    enabled: {type: boolean, default: false, description: Whether failover is automatic.}
+                    after: {$ref: dev.portolan.Duration, default: 10m, description: The time for which the primary's cluster must have been lost.}
+                    maxLag: {$ref: dev.portolan.Duration, description: The maximum lag of a copy that may be promoted automatically.}
                 storageClassMap:
                   type: object
-                  description: "Storage classes of the source mapped to those of the copy, where they differ."
+                  description: Maps the source's storage classes to the copy's, if they differ.
                   additionalProperties: {type: string}

@@ -17,22 +17,22 @@ spec:
       subresources: {status: {}}
       additionalPrinterColumns:
         - {name: Valid, type: string, jsonPath: '.status.conditions[?(@.type=="Valid")].status', description: Whether the service can be exported.}
-        - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether it is exported.}
-        - {name: Conflict, type: string, jsonPath: '.status.conditions[?(@.type=="Conflict")].status', description: Whether it contradicts other exports of its name.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether the service is exported.}
+        - {name: Conflict, type: string, jsonPath: '.status.conditions[?(@.type=="Conflict")].status', description: Whether the export conflicts with others of the same name.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: Says that the Service of the same name and namespace is to be known in every cluster (KEP-1645).
+          description: Exports the Service with the same name and namespace to every cluster (KEP-1645).
           properties:
-            spec: {$ref: io.x-k8s.multicluster.ServiceExportSpec, description: More about the export.}
+            spec: {$ref: io.x-k8s.multicluster.ServiceExportSpec, description: The metadata to export with the Service.}
             status:
               type: object
-              description: What has become of the export.
+              description: The observed state of the export.
               properties:
                 conditions:
                   type: array
-                  description: "Facts about the export: Valid, Ready, Conflict."
+                  description: The conditions Valid, Ready and Conflict.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: v1.Condition}
@@ -42,22 +42,22 @@ spec:
       subresources: {status: {}}
       additionalPrinterColumns:
         - {name: Valid, type: string, jsonPath: '.status.conditions[?(@.type=="Valid")].status', description: Whether the service can be exported.}
-        - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether it is exported.}
-        - {name: Conflict, type: string, jsonPath: '.status.conditions[?(@.type=="Conflict")].status', description: Whether it contradicts other exports of its name.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether the service is exported.}
+        - {name: Conflict, type: string, jsonPath: '.status.conditions[?(@.type=="Conflict")].status', description: Whether the export conflicts with others of the same name.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: Says that the Service of the same name and namespace is to be known in every cluster (KEP-1645).
+          description: Exports the Service with the same name and namespace to every cluster (KEP-1645).
           properties:
-            spec: {$ref: io.x-k8s.multicluster.ServiceExportSpec, description: More about the export.}
+            spec: {$ref: io.x-k8s.multicluster.ServiceExportSpec, description: The metadata to export with the Service.}
             status:
               type: object
-              description: What has become of the export.
+              description: The observed state of the export.
               properties:
                 conditions:
                   type: array
-                  description: "Facts about the export: Valid, Ready, Conflict."
+                  description: The conditions Valid, Ready and Conflict.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: v1.Condition}

@@ -17,15 +17,15 @@ spec:
       subresources: {status: {}}
       additionalPrinterColumns:
         - {name: Type, type: string, jsonPath: .spec.type, description: ClusterSetIP or Headless.}
-        - {name: IP, type: string, function: importIps, jsonPath: .spec.ips, description: Its addresses in this cluster.}
-        - {name: Clusters, type: string, function: importClusters, jsonPath: .status.clusters, description: The clusters that export it.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: IP, type: string, function: importIps, jsonPath: .spec.ips, description: The service's IPs in this cluster.}
+        - {name: Clusters, type: string, function: importClusters, jsonPath: .status.clusters, description: The clusters that export the service.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: A service that one or more clusters export; written by the system (KEP-1645).
+          description: A service that one or more clusters export (KEP-1645). Portolan writes it.
           properties:
-            spec: {$ref: io.x-k8s.multicluster.ServiceImportSpec, description: What the service is.}
+            spec: {$ref: io.x-k8s.multicluster.ServiceImportSpec, description: The merged properties of the exported Services.}
             status:
               type: object
               description: The exporting clusters and the state of the import.
@@ -33,7 +33,7 @@ spec:
                 endpointSliceObjects: {type: string, enum: [Present, Absent], description: Whether this cluster has EndpointSlices for the import.}
                 clusters:
                   type: array
-                  description: The clusters that export it.
+                  description: The clusters that export the service.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [cluster]
                   items:
@@ -43,7 +43,7 @@ spec:
                       cluster: {type: string, description: The cluster's name.}
                 conditions:
                   type: array
-                  description: Facts about the import.
+                  description: The import's conditions.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: v1.Condition}
@@ -53,15 +53,15 @@ spec:
       subresources: {status: {}}
       additionalPrinterColumns:
         - {name: Type, type: string, jsonPath: .spec.type, description: ClusterSetIP or Headless.}
-        - {name: IP, type: string, function: importIps, jsonPath: .spec.ips, description: Its addresses in this cluster.}
-        - {name: Clusters, type: string, function: importClusters, jsonPath: .status.clusters, description: The clusters that export it.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
+        - {name: IP, type: string, function: importIps, jsonPath: .spec.ips, description: The service's IPs in this cluster.}
+        - {name: Clusters, type: string, function: importClusters, jsonPath: .status.clusters, description: The clusters that export the service.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
-          description: A service that one or more clusters export; written by the system (KEP-1645).
+          description: A service that one or more clusters export (KEP-1645). Portolan writes it.
           properties:
-            spec: {$ref: io.x-k8s.multicluster.ServiceImportSpec, description: What the service is.}
+            spec: {$ref: io.x-k8s.multicluster.ServiceImportSpec, description: The merged properties of the exported Services.}
             status:
               type: object
               description: The exporting clusters and the state of the import.
@@ -69,7 +69,7 @@ spec:
                 endpointSliceObjects: {type: string, enum: [Present, Absent], description: Whether this cluster has EndpointSlices for the import.}
                 clusters:
                   type: array
-                  description: The clusters that export it.
+                  description: The clusters that export the service.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [cluster]
                   items:
@@ -79,7 +79,7 @@ spec:
                       cluster: {type: string, description: The cluster's name.}
                 conditions:
                   type: array
-                  description: Facts about the import.
+                  description: The import's conditions.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items: {$ref: v1.Condition}

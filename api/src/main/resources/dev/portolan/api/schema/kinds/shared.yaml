@@ -1,23 +1,23 @@
-# Parts that several kinds have; $ref names them.
+# Schemas that several kinds share through $ref.
 dev.portolan.PolicyAuthor:
   type: object
-  description: The user whose clusters the policy may use. The server sets it, and ignores what a client sends.
+  description: The user whose RBAC permissions decide which clusters the policy may use. The server sets it, and ignores what a client sends.
   properties:
     user: {type: string, description: The user's name.}
-    groups: {type: array, items: {type: string}, description: The user's groups at that time.}
+    groups: {type: array, items: {type: string}, description: The user's groups at the time of the write.}
 dev.portolan.Condition:
   type: object
-  description: One fact about an object, and since when it holds.
+  description: One aspect of an object's current state.
   required: [type, status]
   properties:
-    type: {type: string, description: "What the fact is about, as Ready."}
-    status: {type: string, enum: ["True", "False", Unknown], description: Whether it holds.}
-    reason: {type: string, description: "Why, in one word in CamelCase."}
-    message: {type: string, description: "Why, in a sentence for people."}
-    lastTransitionTime: {type: string, format: date-time, description: Since when the status is what it is.}
+    type: {type: string, description: "The type of the condition, such as Ready."}
+    status: {type: string, enum: ["True", "False", Unknown], description: "True, False or Unknown."}
+    reason: {type: string, description: "The reason for the status, as one word in CamelCase."}
+    message: {type: string, description: A human-readable explanation.}
+    lastTransitionTime: {type: string, format: date-time, description: The time at which the status last changed.}
 dev.portolan.LabelSelector:
   type: object
-  description: Selects by labels. All of it must match; an empty selector matches everything.
+  description: A label selector. All requirements must match. An empty selector matches everything.
   x-kubernetes-map-type: atomic
   properties:
     matchLabels:
@@ -26,20 +26,20 @@ dev.portolan.LabelSelector:
       additionalProperties: {type: string}
     matchExpressions:
       type: array
-      description: Further requirements.
+      description: Set-based label requirements.
       items:
         type: object
         required: [key, operator]
         properties:
-          key: {type: string, description: The label.}
-          operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist], description: How the label is compared.}
+          key: {type: string, description: The label's key.}
+          operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist], description: The relation between the label and the values.}
           values:
             type: array
-            description: For In and NotIn the values to compare with.
+            description: The values for the operators In and NotIn.
             items: {type: string}
 dev.portolan.Resources:
   type: object
-  description: "Amounts of resources, as {cpu: 500m, memory: 1Gi}."
+  description: "Resource quantities, such as {cpu: 500m, memory: 1Gi}."
   x-kubernetes-map-type: atomic
   additionalProperties: {type: string, format: quantity}
 dev.portolan.ClusterName:
@@ -50,147 +50,147 @@ dev.portolan.Duration:
   pattern: "^([0-9]+(\\.[0-9]+)?(ms|s|m|h|d))+$"
 dev.portolan.ClusterAffinity:
   type: object
-  description: Which clusters are meant. All conditions must hold; one that is empty does.
+  description: A selector of member clusters. A cluster must meet all conditions. An empty condition matches every cluster.
   properties:
     clusterNames:
       type: array
-      description: Only these clusters.
+      description: The names of the allowed clusters.
       x-kubernetes-list-type: set
       items: {$ref: dev.portolan.ClusterName}
     exclude:
       type: array
-      description: Not these clusters.
+      description: The names of the excluded clusters.
       x-kubernetes-list-type: set
       items: {$ref: dev.portolan.ClusterName}
     labelSelector:
-      description: Over the labels of MemberClusters.
+      description: A selector over the labels of MemberClusters.
       $ref: dev.portolan.LabelSelector
     fieldSelector:
-      description: Over provider, region and zone of MemberClusters.
+      description: A selector over the provider, region and zone of MemberClusters.
       $ref: dev.portolan.LabelSelector
     celExpressions:
       type: array
-      description: "Conditions in the Common Expression Language over cluster.name, labels, provider, region, zones, taints, version and allocatable.cpu, memory, pods, extended, as: cluster.labels['tier'] == 'gold' && cluster.allocatable.cpu > 64.0"
+      description: "CEL conditions that must all be true. The variable cluster has name, labels, provider, region, zones, taints, version and allocatable (cpu, memory, pods, extended). Example: cluster.labels['tier'] == 'gold' && cluster.allocatable.cpu > 64.0"
       items: {type: string}
 dev.portolan.ClusterReplicas:
   type: object
   required: [cluster]
   properties:
     cluster: {$ref: dev.portolan.ClusterName, description: The member cluster.}
-    replicas: {type: integer, format: int32, minimum: 0, description: How many replicas it gets; 0 for an object without pods.}
+    replicas: {type: integer, format: int32, minimum: 0, description: The number of replicas assigned to the cluster. 0 for an object without pods.}
 dev.portolan.Workload:
   type: object
-  description: Names an object in the same namespace.
+  description: A reference to an object in the same namespace.
   required: [apiVersion, kind, name]
   properties:
-    apiVersion: {type: string, description: "Its group and version, as apps/v1."}
-    kind: {type: string, description: "Its kind, as Deployment."}
-    name: {type: string, description: Its name.}
+    apiVersion: {type: string, description: "The API group and version, such as apps/v1."}
+    kind: {type: string, description: "The kind, such as Deployment."}
+    name: {type: string, description: The object's name.}
 dev.portolan.WorkloadAffinity:
   type: object
-  description: "Other workloads, by their labels. A workload's own replicas do not count: spread is for them."
+  description: Terms that select other workloads by label. A workload never matches itself; use spread for its own replicas.
   properties:
     required:
       type: array
-      description: Each entry must hold.
+      description: The terms that a cluster must all satisfy.
       items:
         type: object
         required: [labelSelector]
         properties:
           labelSelector:
-            description: "Over the labels of the other workloads themselves, not of their pods; {} for all."
+            description: A selector over the labels of workload objects, not of their pods. {} matches all.
             $ref: dev.portolan.LabelSelector
           namespaces:
             type: array
-            description: "Where the other workloads are; \"*\" for everywhere, and the workload's own namespace where it is absent."
+            description: The namespaces to search, or "*" for all. Defaults to the workload's own namespace.
             x-kubernetes-list-type: set
             items: {type: string, minLength: 1}
-          topologyKey: {type: string, minLength: 1, default: cluster, description: "What makes a place: cluster, region, zone, provider, or the key of a label of MemberClusters."}
+          topologyKey: {type: string, minLength: 1, default: cluster, description: "The topology domain that counts as co-located: cluster, region, zone, provider, or a label key of MemberClusters."}
     preferred:
       type: array
-      description: Entries that are better met than not.
+      description: The terms that raise the score of a cluster which satisfies them.
       items:
         type: object
         required: [weight, labelSelector]
         properties:
-          weight: {type: integer, format: int32, minimum: 1, maximum: 100, description: "How much it counts; 100 is as much as latency has by default."}
+          weight: {type: integer, format: int32, minimum: 1, maximum: 100, description: The weight of the term. 100 equals the default weight of latency.}
           labelSelector:
-            description: "Over the labels of the other workloads themselves, not of their pods; {} for all."
+            description: A selector over the labels of workload objects, not of their pods. {} matches all.
             $ref: dev.portolan.LabelSelector
           namespaces:
             type: array
-            description: "Where the other workloads are; \"*\" for everywhere, and the workload's own namespace where it is absent."
+            description: The namespaces to search, or "*" for all. Defaults to the workload's own namespace.
             x-kubernetes-list-type: set
             items: {type: string, minLength: 1}
-          topologyKey: {type: string, minLength: 1, default: cluster, description: "What makes a place: cluster, region, zone, provider, or the key of a label of MemberClusters."}
+          topologyKey: {type: string, minLength: 1, default: cluster, description: "The topology domain that counts as co-located: cluster, region, zone, provider, or a label key of MemberClusters."}
 dev.portolan.PlacementPolicySpec:
   type: object
-  description: What is to be placed, and how.
+  description: The objects to place and the rules for placing them.
   required: [resourceSelectors]
   properties:
     resourceSelectors:
       type: array
-      description: Which objects the policy is for; at least one entry.
+      description: The objects to which the policy applies. At least one entry is required.
       items:
         type: object
         required: [apiVersion, kind]
         properties:
-          apiVersion: {type: string, description: "Of the objects, as apps/v1."}
-          kind: {type: string, description: "Of the objects, as Deployment."}
-          name: {type: string, description: One object; all that match otherwise where it is absent.}
+          apiVersion: {type: string, description: "The API group and version, such as apps/v1."}
+          kind: {type: string, description: "The kind, such as Deployment."}
+          name: {type: string, description: The name of a single object. Omit it to select all objects that match the other fields.}
           labelSelector:
-            description: Over the labels of the objects.
+            description: A selector over the labels of the objects.
             $ref: dev.portolan.LabelSelector
     priority:
       type: integer
       format: int32
       default: 0
-      description: Of several policies that select an object the one with the highest priority counts, then the first by name.
+      description: If several policies select an object, the highest priority wins, then the first by name.
     clusterAffinity:
-      description: Which clusters are allowed; all where it is absent.
+      description: The allowed clusters. Defaults to all.
       $ref: dev.portolan.ClusterAffinity
     clusterGroups:
       type: array
-      description: "In which order clusters are filled; they are emptied the other way round. Clusters in no group are not used; without groups all are filled at once."
+      description: Groups of clusters that are filled in order and emptied in reverse order. Clusters in no group are not used. Without groups, all clusters are used at once.
       items:
         type: object
         required: [clusterAffinity]
         properties:
-          name: {type: string, description: "For people, as on-premises."}
+          name: {type: string, description: "A display name, such as on-premises."}
           clusterAffinity:
             description: The clusters of the group.
             $ref: dev.portolan.ClusterAffinity
     spread:
       type: array
-      description: "How replicas are spread over places, from the outside in: each entry holds within every group of the one before. Takes the place of replicas.minClusters and maxClusters."
+      description: Topology spread rules, outermost first. Each applies within every group of the previous rule. Cannot be combined with replicas.minClusters or maxClusters.
       items:
         type: object
         required: [by]
         properties:
-          by: {type: string, minLength: 1, description: "What makes a group: cluster, region, zone, provider, or the key of a label of MemberClusters."}
-          minGroups: {type: integer, format: int32, minimum: 0, default: 0, description: "Use at least so many groups, as far as there are."}
-          maxGroups: {type: integer, format: int32, minimum: 0, default: 0, description: The most groups to use; 0 for no limit.}
-          maxSkew: {type: integer, format: int32, minimum: 0, default: 0, description: How many replicas a group may have more than another that has room; 0 for no limit.}
+          by: {type: string, minLength: 1, description: "The topology key that groups clusters: cluster, region, zone, provider, or a label key of MemberClusters."}
+          minGroups: {type: integer, format: int32, minimum: 0, default: 0, description: "The minimum number of groups to use, if that many exist."}
+          maxGroups: {type: integer, format: int32, minimum: 0, default: 0, description: The maximum number of groups to use. 0 means no limit.}
+          maxSkew: {type: integer, format: int32, minimum: 0, default: 0, description: The maximum number of replicas by which a group may exceed another that has free capacity. 0 means no limit.}
     tolerations:
       type: array
-      description: Taints of clusters that are tolerated.
+      description: The cluster taints that the workloads tolerate.
       items:
         type: object
         properties:
-          key: {type: string, description: "The taint's key; empty, with operator Exists, for every taint."}
-          operator: {type: string, enum: [Equal, Exists], default: Equal, description: Whether the value must be equal.}
+          key: {type: string, description: The taint's key. An empty key with the operator Exists matches every taint.}
+          operator: {type: string, enum: [Equal, Exists], default: Equal, description: Equal compares the taint's value. Exists matches any value.}
           value: {type: string, description: The taint's value for Equal.}
-          effect: {type: string, enum: [NoSchedule, NoExecute], description: The effect that is tolerated; both where it is absent.}
-          tolerationSeconds: {type: integer, format: int64, description: "For NoExecute, for how long; for ever where it is absent."}
+          effect: {type: string, enum: [NoSchedule, NoExecute], description: The tolerated effect. Defaults to both.}
+          tolerationSeconds: {type: integer, format: int64, description: The time for which a NoExecute taint is tolerated. Defaults to no limit.}
     replicas:
       type: object
-      description: How many replicas each chosen cluster gets.
+      description: The distribution of replicas among the chosen clusters.
       properties:
-        mode: {type: string, enum: [Duplicate, Divide], default: Duplicate, description: All of them in each cluster (Duplicate) or divided among the clusters (Divide).}
-        division: {type: string, enum: [Weighted, Capacity, Pack, Even], default: Capacity, description: "By what to divide: the weights given, free capacity, into as few clusters as hold them, or evenly."}
+        mode: {type: string, enum: [Duplicate, Divide], default: Duplicate, description: Duplicate runs all replicas in each cluster. Divide splits them among the clusters.}
+        division: {type: string, enum: [Weighted, Capacity, Pack, Even], default: Capacity, description: "The strategy for Divide: by static weights (Weighted), by free capacity (Capacity), into as few clusters as possible (Pack), or equally (Even)."}
         weights:
           type: array
-          description: For Weighted. The first entry that names a cluster counts; clusters that none names get nothing.
+          description: The weights for Weighted. The first matching entry applies. A cluster without one gets no replicas.
           items:
             type: object
             required: [weight]
@@ -198,52 +198,52 @@ dev.portolan.PlacementPolicySpec:
               clusters:
                 description: The clusters that have this weight.
                 $ref: dev.portolan.ClusterAffinity
-              weight: {type: integer, format: int32, minimum: 0, description: The weight of each of them.}
-        minClusters: {type: integer, format: int32, minimum: 0, default: 0, description: "For Divide, spread over at least this many clusters, capacity permitting."}
-        maxClusters: {type: integer, format: int32, minimum: 0, default: 0, description: The most clusters to use; 0 for no limit.}
+              weight: {type: integer, format: int32, minimum: 0, description: The weight of each matching cluster.}
+        minClusters: {type: integer, format: int32, minimum: 0, default: 0, description: "The minimum number of clusters for Divide, capacity permitting."}
+        maxClusters: {type: integer, format: int32, minimum: 0, default: 0, description: The maximum number of clusters. 0 means no limit.}
         limits:
           type: array
-          description: "For Divide, how few and how many replicas one cluster gets. The first entry that names a cluster counts."
+          description: The replica bounds per cluster for Divide. The first matching entry applies.
           items:
             type: object
             properties:
               clusters:
-                description: The clusters that have these limits; all where it is absent.
+                description: The clusters to which these bounds apply. Defaults to all.
                 $ref: dev.portolan.ClusterAffinity
-              min: {type: integer, format: int32, minimum: 0, default: 0, description: "At least so many, the best clusters first."}
-              max: {type: integer, format: int32, minimum: 0, default: 0, description: At most so many; 0 for no limit.}
-        allOrNothing: {type: boolean, default: false, description: "Whether to place all replicas or, where nothing runs yet, none."}
-        avoidDisruption: {type: boolean, default: false, description: "Whether to leave replicas where they run and may stay, though another division or cluster would now be better."}
+              min: {type: integer, format: int32, minimum: 0, default: 0, description: The minimum number of replicas. The best clusters get theirs first.}
+              max: {type: integer, format: int32, minimum: 0, default: 0, description: The maximum number of replicas. 0 means no limit.}
+        allOrNothing: {type: boolean, default: false, description: Whether a workload that is not running yet stays unplaced unless all its replicas fit.}
+        avoidDisruption: {type: boolean, default: false, description: Whether replicas stay on an eligible cluster even if another division or cluster would now be better.}
     latency:
       type: object
-      description: Where the users are and how far from them work may be.
+      description: The location of the workload's clients and the maximum latency to them.
       properties:
         clients:
           type: array
-          description: Shares of the traffic by where it comes from.
+          description: The sources of traffic and their shares.
           items:
             type: object
             required: [share]
             properties:
-              cluster: {$ref: dev.portolan.ClusterName, description: The traffic enters at this member. Either this or region.}
-              region: {type: string, description: The traffic comes from near the members of this region.}
-              share: {type: number, format: double, description: "How much traffic, in proportion to the other entries; more than 0."}
-        maximumMillis: {type: number, format: double, description: Clusters with a longer share-weighted round trip to the clients are refused.}
+              cluster: {$ref: dev.portolan.ClusterName, description: The member cluster at which the traffic enters. Set either cluster or region.}
+              region: {type: string, description: The region near whose members the traffic originates.}
+              share: {type: number, format: double, description: "The share of the traffic, relative to the other entries. Must be greater than 0."}
+        maximumMillis: {type: number, format: double, description: "The highest round-trip time to the clients, weighted by share, that a cluster may have."}
     scoreWeights:
       type: object
-      description: How much each score counts among the clusters that are allowed.
+      description: The weights of the scores that rank the allowed clusters.
       properties:
-        capacity: {type: number, format: double, minimum: 0, description: Free capacity.}
-        latency: {type: number, format: double, minimum: 0, description: Distance to clients and called services.}
-        storage: {type: number, format: double, minimum: 0, description: Fresh copies of the volumes.}
-        stability: {type: number, format: double, minimum: 0, description: Staying where it is.}
-        cost: {type: number, format: double, minimum: 0, description: "What a core costs for an hour, by the MemberClusters; 0 where it is absent."}
-        carbon: {type: number, format: double, minimum: 0, description: "How little carbon dioxide the power there stands for; 0 where it is absent."}
+        capacity: {type: number, format: double, minimum: 0, description: The weight of free capacity.}
+        latency: {type: number, format: double, minimum: 0, description: The weight of low latency to clients and called services.}
+        storage: {type: number, format: double, minimum: 0, description: The weight of having a recent copy of the volumes.}
+        stability: {type: number, format: double, minimum: 0, description: The weight of keeping replicas in their current cluster.}
+        cost: {type: number, format: double, minimum: 0, description: The weight of a low costPerCoreHour in the MemberCluster. Defaults to 0.}
+        carbon: {type: number, format: double, minimum: 0, description: The weight of low carbon intensity. Defaults to 0.}
     workloadAffinity:
-      description: Other workloads to be with. A required one keeps the clusters where it runs; until it runs somewhere, what is new waits.
+      description: The workloads to co-locate with. A required term allows only the clusters where a matching workload runs. New replicas wait until one runs.
       $ref: dev.portolan.WorkloadAffinity
     workloadAntiAffinity:
-      description: Other workloads to be away from. What is required holds both ways; the others do not come near either.
+      description: The workloads to avoid. Required terms are symmetric, so those workloads also avoid this policy's.
       $ref: dev.portolan.WorkloadAffinity
     volumeAffinity:
       type: string
@@ -251,68 +251,68 @@ dev.portolan.PlacementPolicySpec:
       description: "Required, the default, keeps replicas in the cluster that holds their persistent volumes, even if it is lost or drained. None lets them start elsewhere without their data."
     decideAgain:
       type: object
-      description: "When workloads that have all their replicas are looked at again, though nobody has changed them."
+      description: The cluster events that make the scheduler reconsider a fully placed, unchanged workload.
       properties:
-        clusterJoins: {type: boolean, default: true, description: "A cluster is new, or answers again."}
-        clusterChanges: {type: boolean, default: true, description: "A cluster has other labels, taints, capacity or distances."}
+        clusterJoins: {type: boolean, default: true, description: Whether to reschedule when a cluster joins or recovers.}
+        clusterChanges: {type: boolean, default: true, description: "Whether to reschedule when a cluster's labels, taints, capacity or latencies change."}
     plugins:
       type: array
-      description: PlacementPlugins that are asked before a workload is placed.
+      description: The PlacementPlugins to call before a workload is scheduled.
       x-kubernetes-list-type: map
       x-kubernetes-list-map-keys: [name]
       items:
         type: object
         required: [name]
         properties:
-          name: {type: string, description: The PlacementPlugin.}
-          weight: {type: number, format: double, minimum: 0, default: 1, description: How much its scores count; 0 where only its refusals do.}
+          name: {type: string, description: The name of the PlacementPlugin.}
+          weight: {type: number, format: double, minimum: 0, default: 1, description: The weight of the plugin's scores. 0 uses it only as a filter.}
 io.x-k8s.multicluster.ServiceExportSpec:
   type: object
-  description: More about the export.
+  description: The metadata to export with the Service.
   properties:
     exportedLabels:
       type: object
-      description: Labels that the import gets.
+      description: The labels to set on the ServiceImport.
       additionalProperties: {type: string}
     exportedAnnotations:
       type: object
-      description: Annotations that the import gets.
+      description: The annotations to set on the ServiceImport.
       additionalProperties: {type: string}
 io.x-k8s.multicluster.ServiceImportSpec:
   type: object
-  description: What the service is.
+  description: The merged properties of the exported Services.
   properties:
     ports:
       type: array
-      description: Its ports.
+      description: The service's ports.
       items: {$ref: io.x-k8s.multicluster.ServicePort}
     ips:
       type: array
-      description: Its virtual addresses in this cluster; none where it is headless.
+      description: The virtual IPs in this cluster. Empty for a headless service.
       items: {type: string}
     ipFamilies:
       type: array
-      description: The families of those.
+      description: The IP families of the virtual IPs.
       items: {type: string, enum: [IPv4, IPv6]}
-    type: {type: string, enum: [ClusterSetIP, Headless], default: ClusterSetIP, description: Whether it has a virtual address.}
-    internalTrafficPolicy: {type: string, description: "Which endpoints traffic from inside a cluster goes to, as Cluster or Local."}
-    trafficDistribution: {type: string, description: "Which endpoints are preferred, as PreferClose."}
-    sessionAffinity: {type: string, enum: [None, ClientIP], description: Whether a client stays at one endpoint.}
+    type: {type: string, enum: [ClusterSetIP, Headless], default: ClusterSetIP, description: ClusterSetIP has a virtual IP. Headless has none.}
+    internalTrafficPolicy: {type: string, description: "The routing of traffic from inside a cluster: Cluster or Local."}
+    trafficDistribution: {type: string, description: "The preference among endpoints, such as PreferClose."}
+    sessionAffinity: {type: string, enum: [None, ClientIP], description: ClientIP keeps each client on one endpoint. None disables session affinity.}
     sessionAffinityConfig:
       type: object
-      description: For how long.
+      description: The settings of session affinity.
       properties:
         clientIP:
           type: object
-          description: For ClientIP.
+          description: The settings of ClientIP affinity.
           properties:
-            timeoutSeconds: {type: integer, format: int32, minimum: 1, maximum: 86400, description: Seconds.}
+            timeoutSeconds: {type: integer, format: int32, minimum: 1, maximum: 86400, description: The session timeout in seconds.}
 io.x-k8s.multicluster.ServicePort:
   type: object
   description: A port of a service.
   required: [port]
   properties:
-    name: {type: string, description: The port's name; empty for an only port.}
+    name: {type: string, description: The port's name. May be empty if it is the only port.}
     protocol: {type: string, enum: [TCP, UDP, SCTP], default: TCP, description: The transport protocol.}
     appProtocol: {type: string, description: "The application protocol, such as kubernetes.io/h2c."}
     port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The port's number.}

@@ -16,36 +16,36 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: Role, type: string, jsonPath: .spec.role, description: What this member is to be.}
-        - {name: Epoch, type: integer, jsonPath: .spec.epoch, description: Of the grant that the role follows from.}
+        - {name: Role, type: string, jsonPath: .spec.role, description: The member's desired role.}
+        - {name: Epoch, type: integer, jsonPath: .spec.epoch, description: The fencing epoch in which the role was assigned.}
         - {name: Writable, type: boolean, jsonPath: .status.writable, description: Whether the volumes can be written now.}
-        - {name: Generation, type: integer, jsonPath: .status.generation, description: The newest complete generation.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old it is.}
-        - {name: Message, type: string, priority: 1, jsonPath: .status.message, description: What keeps it from its role.}
+        - {name: Generation, type: integer, jsonPath: .status.generation, description: The number of the latest complete snapshot.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
+        - {name: Message, type: string, priority: 1, jsonPath: .status.message, description: The reason why the agent cannot perform its role.}
       schema:
         openAPIV3Schema:
           type: object
-          description: The part that this member has in one group of volumes; written by the control cluster and obeyed by the member's agent.
+          description: This member cluster's role in replicating one group of volumes. The control cluster writes the spec, and the member's agent acts on it.
           required: [spec]
           properties:
             spec:
               type: object
-              description: What the member is to do.
+              description: The member's desired role.
               required: [group, role]
               properties:
                 group: {type: string, description: The group as NAMESPACE/APPLICATION/GROUP.}
-                role: {type: string, enum: [Primary, Secondary], description: "Primary: may write and sends generations. Secondary: receives them."}
+                role: {type: string, enum: [Primary, Secondary], description: A Primary has write access and sends snapshots. A Secondary receives them.}
                 claims:
                   type: array
-                  description: "The claims of the group, in this namespace."
+                  description: The group's PersistentVolumeClaims in this namespace.
                   x-kubernetes-list-type: set
                   items: {type: string}
-                epoch: {type: integer, format: int64, minimum: 0, description: Of the grant that the role follows from; an agent obeys no lower one than it has seen.}
-                term: {type: integer, format: int64, minimum: 0, description: Of the leader that wrote this.}
-                promote: {type: integer, format: int64, minimum: 0, description: "For a new primary, the generation to start from; for a secondary, what it holds of earlier epochs above this one is not of this line."}
+                epoch: {type: integer, format: int64, minimum: 0, description: The fencing epoch in which the role was assigned. The agent rejects an epoch lower than one that it has seen.}
+                term: {type: integer, format: int64, minimum: 0, description: The Raft term of the leader that wrote the spec.}
+                promote: {type: integer, format: int64, minimum: 0, description: "The snapshot generation from which a new primary starts. On a secondary, higher generations from earlier epochs have diverged from the primary."}
                 sendTo:
                   type: array
-                  description: "For a primary, where its generations go."
+                  description: The agents to which a primary sends snapshots.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [member]
                   items:
@@ -53,15 +53,15 @@ spec:
                     required: [member, address, port]
                     properties:
                       member: {$ref: dev.portolan.ClusterName, description: The receiving member.}
-                      address: {type: string, description: Its agent's address.}
-                      port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: Its agent's port.}
-                intervalSeconds: {type: integer, format: int64, minimum: 0, description: Between cuts.}
-                leaseSeconds: {type: integer, format: int64, minimum: 0, description: How long a primary may write after a renewal without hearing more.}
-                renewed: {type: integer, format: int64, minimum: 0, description: Counts up with every renewal of the primary's lease.}
-                primary: {$ref: dev.portolan.ClusterName, description: Who holds the grant of the epoch; generations are taken from nobody else.}
+                      address: {type: string, description: The agent's address.}
+                      port: {type: integer, format: int32, minimum: 1, maximum: 65535, description: The agent's port.}
+                intervalSeconds: {type: integer, format: int64, minimum: 0, description: The interval between snapshots.}
+                leaseSeconds: {type: integer, format: int64, minimum: 0, description: The time for which a primary may write after each lease renewal.}
+                renewed: {type: integer, format: int64, minimum: 0, description: A counter that increases with each renewal of the primary's lease.}
+                primary: {$ref: dev.portolan.ClusterName, description: The primary of this epoch. Snapshots from other members are rejected.}
                 storage:
                   type: array
-                  description: "What to make the claims of, where they do not exist yet."
+                  description: The templates for claims that do not exist yet.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [claim]
                   items:
@@ -70,10 +70,10 @@ spec:
                     properties:
                       claim: {type: string, description: The claim's name.}
                       storageClass: {type: string, description: This member's name for the class; empty for its default.}
-                      size: {type: string, format: quantity, default: 1Gi, description: How large the volume is to be.}
+                      size: {type: string, format: quantity, default: 1Gi, description: The size of the volume.}
                       accessModes:
                         type: array
-                        description: How it may be mounted; ReadWriteOnce where it is absent.
+                        description: The claim's access modes. Defaults to ReadWriteOnce.
                         items: {type: string, enum: [ReadWriteOnce, ReadOnlyMany, ReadWriteMany, ReadWriteOncePod]}
                       labels:
                         type: object
@@ -81,13 +81,13 @@ spec:
                         additionalProperties: {type: string}
             status:
               type: object
-              description: What the agent reports.
+              description: The state that the agent reports.
               properties:
-                epochSeen: {type: integer, format: int64, minimum: 0, description: The highest epoch that it has stored.}
-                writable: {type: boolean, description: Whether it lets the volumes be written now.}
-                generation: {type: integer, format: int64, minimum: 0, description: The newest complete generation that it holds.}
-                cutTime: {type: string, format: date-time, description: When the primary cut that.}
-                verified: {type: boolean, description: Whether its content was checked against the primary's digest.}
+                epochSeen: {type: integer, format: int64, minimum: 0, description: The highest epoch that the agent has persisted.}
+                writable: {type: boolean, description: Whether the agent currently allows writes.}
+                generation: {type: integer, format: int64, minimum: 0, description: The number of the latest complete snapshot in this member.}
+                cutTime: {type: string, format: date-time, description: The time at which the primary took that snapshot.}
+                verified: {type: boolean, description: Whether the content was checked against the primary's digest.}
                 sent:
                   type: array
                   description: "For a primary, the newest generation that each target has acknowledged."
@@ -97,15 +97,15 @@ spec:
                     type: object
                     required: [member]
                     properties:
-                      member: {$ref: dev.portolan.ClusterName, description: The target.}
-                      generation: {type: integer, format: int64, minimum: 0, description: The generation.}
-                receiverPort: {type: integer, format: int32, description: Where the agent takes generations.}
-                message: {type: string, description: What keeps it from its role.}
-                generationEpoch: {type: integer, format: int64, minimum: 0, description: The epoch under which the generation was cut.}
+                      member: {$ref: dev.portolan.ClusterName, description: The receiving member.}
+                      generation: {type: integer, format: int64, minimum: 0, description: The acknowledged generation.}
+                receiverPort: {type: integer, format: int32, description: The port on which the agent receives snapshots.}
+                message: {type: string, description: The reason why the agent cannot perform its role.}
+                generationEpoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the latest snapshot was taken.}
                 stepDown:
                   type: object
-                  description: "That it has stopped writing for good under an epoch, as it was told."
+                  description: A demoted primary's confirmation that it has stopped writing.
                   required: [epoch, generation]
                   properties:
-                    epoch: {type: integer, format: int64, minimum: 0, description: The epoch under which it writes no more.}
-                    generation: {type: integer, format: int64, minimum: 0, description: "Its last cut, made after the last write."}
+                    epoch: {type: integer, format: int64, minimum: 0, description: The epoch in which the member will never write again.}
+                    generation: {type: integer, format: int64, minimum: 0, description: "The final snapshot, taken after the last write."}

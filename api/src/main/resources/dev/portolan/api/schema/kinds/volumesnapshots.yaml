@@ -15,14 +15,14 @@ spec:
       storage: true
       subresources: {status: {}}
       additionalPrinterColumns:
-        - {name: ReadyToUse, type: boolean, jsonPath: .status.readyToUse, description: Whether a volume can be made from it.}
-        - {name: SourcePVC, type: string, jsonPath: .spec.source.persistentVolumeClaimName, description: The claim that it is of.}
-        - {name: SourceSnapshotContent, type: string, jsonPath: .spec.source.volumeSnapshotContentName, description: The content that it was made for.}
-        - {name: RestoreSize, type: string, jsonPath: .status.restoreSize, description: The smallest volume that can be made from it.}
-        - {name: SnapshotClass, type: string, jsonPath: .spec.volumeSnapshotClassName, description: Its class.}
-        - {name: SnapshotContent, type: string, jsonPath: .status.boundVolumeSnapshotContentName, description: The content that it is bound to.}
-        - {name: CreationTime, type: date, jsonPath: .status.creationTime, description: When it was cut.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: How old the object is.}
+        - {name: ReadyToUse, type: boolean, jsonPath: .status.readyToUse, description: Whether a volume can be restored from the snapshot.}
+        - {name: SourcePVC, type: string, jsonPath: .spec.source.persistentVolumeClaimName, description: The source PersistentVolumeClaim.}
+        - {name: SourceSnapshotContent, type: string, jsonPath: .spec.source.volumeSnapshotContentName, description: The pre-existing source VolumeSnapshotContent.}
+        - {name: RestoreSize, type: string, jsonPath: .status.restoreSize, description: The minimum size of a volume restored from the snapshot.}
+        - {name: SnapshotClass, type: string, jsonPath: .spec.volumeSnapshotClassName, description: The name of the VolumeSnapshotClass.}
+        - {name: SnapshotContent, type: string, jsonPath: .status.boundVolumeSnapshotContentName, description: The VolumeSnapshotContent to which the snapshot is bound.}
+        - {name: CreationTime, type: date, jsonPath: .status.creationTime, description: The time at which the snapshot was taken.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
@@ -31,27 +31,27 @@ spec:
           properties:
             spec:
               type: object
-              description: What to cut.
+              description: The requested snapshot.
               required: [source]
               properties:
                 source:
                   type: object
-                  description: Of what; one of its fields.
+                  description: The source of the snapshot. Set exactly one field.
                   properties:
-                    persistentVolumeClaimName: {type: string, description: Cut the volume of this claim.}
-                    volumeSnapshotContentName: {type: string, description: Take a snapshot that exists.}
-                volumeSnapshotClassName: {type: string, description: How to cut; the default class where it is absent.}
+                    persistentVolumeClaimName: {type: string, description: The PersistentVolumeClaim to snapshot.}
+                    volumeSnapshotContentName: {type: string, description: The VolumeSnapshotContent of an existing snapshot.}
+                volumeSnapshotClassName: {type: string, description: The VolumeSnapshotClass to use. Omit it for the default class.}
             status:
               type: object
-              description: What has become of it.
+              description: The observed state of the snapshot.
               properties:
-                boundVolumeSnapshotContentName: {type: string, description: The content that it is bound to.}
-                creationTime: {type: string, format: date-time, description: When it was cut.}
-                readyToUse: {type: boolean, description: Whether a volume can be made from it.}
-                restoreSize: {type: string, format: quantity, description: The smallest volume that can be made from it.}
+                boundVolumeSnapshotContentName: {type: string, description: The VolumeSnapshotContent to which the snapshot is bound.}
+                creationTime: {type: string, format: date-time, description: The time at which the snapshot was taken.}
+                readyToUse: {type: boolean, description: Whether a volume can be restored from the snapshot.}
+                restoreSize: {type: string, format: quantity, description: The minimum size of a volume restored from the snapshot.}
                 error:
                   type: object
                   description: "The last error, if there is one."
                   properties:
-                    time: {type: string, format: date-time, description: When it happened.}
-                    message: {type: string, description: What happened.}
+                    time: {type: string, format: date-time, description: The time of the error.}
+                    message: {type: string, description: The error message.}

@@ -15,7 +15,7 @@ spec:
       additionalPrinterColumns:
         - {name: Zone, type: string, jsonPath: .spec.zone, description: The delegated zone.}
         - {name: Namespaces, type: string, jsonPath: .spec.namespaces, description: The namespaces that may publish names.}
-        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since its creation.}
+        - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: The time since the object was created.}
       schema:
         openAPIV3Schema:
           type: object
