@@ -9,17 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How one API server is set up. Start from {@link #of} and change what differs.
- *
- * @param name of the cluster that is served, for the log
- * @param endpoint where it listens, and whom it knows
- * @param kubernetesVersion the version of Kubernetes whose API this is, as {@code v1.32.5}; clients
- *     choose by it
- * @param collectsGarbage whether something behind the store deletes dependents and clears the
- *     finalizers {@code foregroundDeletion} and {@code orphan}; where nothing does, every deletion
- *     is done at once
- * @param admissions checks of every object that is written, in order
- * @param routes paths beside those of Kubernetes
+ * The configuration of an {@link ApiServer}. Create one with {@link #of} and adjust it with the {@code with} methods.
+ * @param name the name of the served cluster, used in logs and thread names
+ * @param endpoint the listen address and security settings
+ * @param kubernetesVersion the version reported to clients, such as {@code v1.32.5}
+ * @param collectsGarbage true if a garbage collector deletes dependents and clears the finalizers {@code foregroundDeletion} and {@code orphan}; if false, deletions do not wait for dependents
+ * @param admissions the admission checks that run on every written object, in order
+ * @param routes additional paths that are not part of the Kubernetes API
  */
 public record ApiOptions(
         String name,
@@ -35,13 +31,17 @@ public record ApiOptions(
         routes = List.copyOf(routes);
     }
 
-    /** A server that knows no token, has no checks beyond the schemas and no further routes. */
+    /**
+ * Returns options with no bearer tokens, admission checks or additional routes.
+ */
     public static ApiOptions of(
             String name, String host, int port, CertificateAuthority authority) {
         return of(name, Endpoint.of(host, port, authority));
     }
 
-    /** A server that has no checks beyond the schemas and no further routes. */
+    /**
+ * Returns options with no admission checks or additional routes.
+ */
     public static ApiOptions of(String name, Endpoint endpoint) {
         return new ApiOptions(name, endpoint, KUBERNETES_VERSION, false, List.of(), List.of());
     }
@@ -66,7 +66,9 @@ public record ApiOptions(
         return new ApiOptions(name, endpoint, kubernetesVersion, collectsGarbage, checks, routes);
     }
 
-    /** With one more route. */
+    /**
+ * Returns a copy that also routes paths starting with {@code prefix} to the handler.
+ */
     public ApiOptions withRoute(String prefix, RawRoute.Handler handler) {
         List<RawRoute> more = new ArrayList<>(routes);
         more.add(new RawRoute(prefix, handler));

@@ -30,17 +30,21 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A Kubernetes API server over a resource store: what kubectl, Helm and informers talk to. Serves
- * HTTPS (HTTP/2 and HTTP/1.1); callers show a bearer token or a client certificate, and may do what
- * the roles in the store give them.
+ * A Kubernetes API server backed by a resource store, for kubectl, Helm and informers.
+ * 
+ * <p>The server speaks HTTP/2 and HTTP/1.1 over TLS. Clients authenticate with a bearer token or a client certificate, and are authorized by the RBAC objects in the store.
  */
 public final class ApiServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
 
-    /** Longer than any watch, so that it ends abandoned connections alone. */
+    /**
+ * Exceeds the longest watch, so only abandoned connections time out.
+ */
     private static final Duration IDLE_DEADLINE = Duration.ofMinutes(70);
 
-    /** Requests at one time on one connection: an informer is a long one. */
+    /**
+ * The HTTP/2 stream limit per connection. Each informer occupies a stream for its watch.
+ */
     private static final int MAX_STREAMS = 1000;
 
     private static final int MAX_URL_BYTES = 16 * 1024;
@@ -53,13 +57,12 @@ public final class ApiServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server and returns when it listens. Not to be called on an event loop.
-     *
-     * @param kinds what it serves
-     * @param clock for creation times and ages
-     * @param random for UIDs and generated names; used by many threads
-     * @throws ApiServerException when it cannot listen
-     */
+ * Starts a server and blocks until it is listening. Do not call this on an event loop.
+ * @param kinds the kinds to serve
+ * @param clock the source of creation timestamps and ages
+ * @param random the source of UIDs and generated names; called from many threads
+ * @throws ApiServerException if the port cannot be opened
+ */
     public static ApiServer start(
             Vertx vertx,
             ApiOptions options,
@@ -118,7 +121,9 @@ public final class ApiServer implements AutoCloseable {
         kubernetes.handle(request);
     }
 
-    /** The request is never ended here: a mounted protocol closes its connections itself. */
+    /**
+ * Audits a request and passes it to a mounted protocol. The request keeps counting as open, which disables the idle check: a mounted protocol closes its own connections.
+ */
     private static void handOver(
             HttpServerRequest request, ProtocolMount mount, AuditLog auditLog) {
         List<X509Certificate> chain = HttpsListener.peerCertificates(request.connection());
@@ -145,17 +150,23 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** The port it listens on. */
+    /**
+ * Returns the bound port.
+ */
     public int port() {
         return listener.port();
     }
 
-    /** {@code https://HOST:PORT}, for kubeconfigs. */
+    /**
+ * Returns {@code https://HOST:PORT}, for use in a kubeconfig.
+ */
     public String url() {
         return listener.url();
     }
 
-    /** Takes no more requests, ends the watches, and returns when the port is free. */
+    /**
+ * Stops accepting requests, ends all watches, and blocks until the port is released.
+ */
     @Override
     public void close() {
         listener.close();

@@ -1,6 +1,8 @@
 package dev.portolan.api;
 
-/** An API server that could not start. */
+/**
+ * Thrown when the Kubernetes API server or the gRPC server cannot open its port.
+ */
 public final class ApiServerException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

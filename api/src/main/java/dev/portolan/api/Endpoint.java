@@ -11,14 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a server listens, and whom it knows.
- *
+ * The listen address, TLS, authentication and flow control settings of one server port.
  * @param host the address to listen on
- * @param port the port to listen on; 0 for any free one
- * @param authority signs the server's certificate, and is trusted to sign those of clients
- * @param serverNames host names and addresses that the certificate is for, beside {@code host}
- * @param security authentication and auditing
- * @param flow the users' shares; the endpoints of one node have the same instance
+ * @param port the port to listen on; 0 for any free port
+ * @param authority the certificate authority that signs the server certificate and is trusted for client certificates
+ * @param serverNames host names and addresses to include in the server certificate in addition to {@code host}
+ * @param security the authentication and audit settings
+ * @param flow the per-user limits; all endpoints of a node share one instance
  */
 public record Endpoint(
         String host,
@@ -31,7 +30,9 @@ public record Endpoint(
         serverNames = List.copyOf(serverNames);
     }
 
-    /** An endpoint that knows no token and has no names but {@code host} and the loopback's. */
+    /**
+ * Returns an endpoint with default limits, no bearer tokens and no additional server names.
+ */
     public static Endpoint of(String host, int port, CertificateAuthority authority) {
         return new Endpoint(
                 host,
@@ -61,8 +62,8 @@ public record Endpoint(
     }
 
     /**
-     * Returns renewing certificates for {@code host}, the loopback names and {@code serverNames}.
-     */
+ * Creates a key manager whose self-renewing certificate covers {@code host}, the loopback names and {@code serverNames}.
+ */
     TlsKeySelector serverKeys() {
         List<String> names = new ArrayList<>(List.of(host));
         names.addAll(serverNames);

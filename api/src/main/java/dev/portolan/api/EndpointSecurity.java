@@ -9,16 +9,17 @@ import dev.portolan.api.security.OidcTokens;
 import java.util.Optional;
 
 /**
- * The means by which a server identifies itself and its clients, and records their requests.
- *
- * @param certificate served to clients that ask for one of its names
+ * The authentication and audit settings of a server port.
+ * @param certificate an externally managed server certificate, served to clients that request one of its names through SNI
  */
 public record EndpointSecurity(
         BearerTokens tokens,
         Optional<OidcTokens> oidc,
         Optional<CertificateFiles> certificate,
         AuditLog audit) {
-    /** Returns the setup with static tokens only. */
+    /**
+ * Returns settings with static tokens, but no OIDC, external certificate or audit log.
+ */
     public static EndpointSecurity of(BearerTokens tokens) {
         return new EndpointSecurity(tokens, Optional.empty(), Optional.empty(), AuditLog.OFF);
     }

@@ -28,9 +28,7 @@ import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * An open port that speaks HTTP/2 and HTTP/1.1 over TLS, and asks callers for a certificate without
- * insisting. What happens on requests is its handler's; the threads that serve them belong to the
- * {@code atEnd} that it is given.
+ * A listening port that serves HTTP/2 and HTTP/1.1 over TLS. Client certificates are requested but not required. The Kubernetes API server and the gRPC server each open one and supply the request handler.
  */
 public final class HttpsListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpsListener.class);
@@ -48,14 +46,12 @@ public final class HttpsListener implements AutoCloseable {
     }
 
     /**
-     * Opens a port and returns when it listens. Not to be called on an event loop.
-     *
-     * @param tuning changes the options beyond address and TLS
-     * @param handler called on event loops
-     * @param atEnd ends what requests have started; run when the port is closed and when it cannot
-     *     be opened
-     * @throws ApiServerException when it cannot listen
-     */
+ * Opens a port and blocks until it is listening. Do not call this on an event loop.
+ * @param tuning sets server options other than the address and TLS
+ * @param handler the request handler, called on event loops
+ * @param atEnd stops the handler's threads; runs when the listener closes or fails to open
+ * @throws ApiServerException if the port cannot be opened
+ */
     public static HttpsListener open(
             Vertx vertx,
             Endpoint endpoint,
@@ -83,18 +79,24 @@ public final class HttpsListener implements AutoCloseable {
         return new HttpsListener(endpoint, server, atEnd);
     }
 
-    /** The port it listens on. */
+    /**
+ * Returns the bound port.
+ */
     public int port() {
         return server.actualPort();
     }
 
-    /** {@code https://HOST:PORT}. */
+    /**
+ * Returns {@code https://HOST:PORT}.
+ */
     public String url() {
         String host = endpoint.host();
         return "https://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port();
     }
 
-    /** Takes no more requests, ends those under way, and returns when the port is free. */
+    /**
+ * Stops accepting requests, ends the requests in flight, and blocks until the port is released.
+ */
     @Override
     public void close() {
         atEnd.run();
@@ -110,7 +112,9 @@ public final class HttpsListener implements AutoCloseable {
         }
     }
 
-    /** The verified certificates that a caller has shown, its own first; none is usual. */
+    /**
+ * Returns the client's verified certificate chain, leaf first, or an empty list if it presented none.
+ */
     public static List<X509Certificate> peerCertificates(HttpConnection connection) {
         try {
             List<Certificate> certificates = connection.peerCertificates();
@@ -122,7 +126,9 @@ public final class HttpsListener implements AutoCloseable {
         }
     }
 
-    /** A connection that breaks is the client's affair; what runs on it learns of it by itself. */
+    /**
+ * Logs at debug level only: broken client connections are routine, and each request handles its own failure.
+ */
     private static void watchOver(HttpConnection connection) {
         connection.exceptionHandler(broken ->
                 LOG.debug(

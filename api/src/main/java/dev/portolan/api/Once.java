@@ -4,7 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Supplier;
 
-/** A value that is computed when it is first asked for, once. Thread-safe. */
+/**
+ * A supplier that computes its value on first use and caches it. Thread-safe.
+ */
 final class Once<T> implements Supplier<T> {
     private final Supplier<T> source;
     private volatile @Nullable T value;

@@ -7,11 +7,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Another protocol on the API server's port, which authenticates its clients itself.
- *
- * @param prefix the start of its paths
- * @param handler runs on an event loop, with the client's verified certificate chain (empty if the
- *     client showed none)
+ * An additional protocol served under a path prefix of the API server's port. The protocol authenticates its own clients.
+ * @param prefix the path prefix that selects this protocol
+ * @param handler called on an event loop with the client's verified certificate chain, which is empty if the client presented none
  */
 public record ProtocolMount(
         String prefix, BiConsumer<HttpServerRequest, List<X509Certificate>> handler) {}

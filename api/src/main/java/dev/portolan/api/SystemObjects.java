@@ -24,11 +24,14 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * What is there from the start. May be called by every node of a control cluster at once; every
- * method throws {@link StoreException} when the store takes no writes now.
+ * Creates the namespaces and default RBAC objects that a cluster starts with.
+ * 
+ * <p>All control nodes may run this concurrently. Every method throws {@link StoreException} if the store is not accepting writes.
  */
 public final class SystemObjects {
-    /** With the value {@code false} on a role, it stays as somebody has changed it. */
+    /**
+ * Setting this annotation to {@code false} protects manual changes to a default role from being overwritten.
+ */
     private static final String AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
     private final ResourceStore store;
@@ -55,9 +58,8 @@ public final class SystemObjects {
     }
 
     /**
-     * Creates the roles that everybody knows from Kubernetes, and gives them the rules of this
-     * version where they have those of an older one.
-     */
+ * Creates the default roles, and updates existing ones whose rules differ from this release's.
+ */
     public void ensureRoles(KindRegistry kinds) {
         for (Map.Entry<ResourceKey, ObjectNode> known : DefaultRoles.of(kinds).entrySet()) {
             ResourceKey key = known.getKey();
@@ -103,7 +105,9 @@ public final class SystemObjects {
         return object;
     }
 
-    /** Whether it was not there before. */
+    /**
+ * Returns true if the object was created, or false if it already existed.
+ */
     private boolean create(ResourceKey key, ObjectNode object) {
         return switch (store.write(Write.create(key, Document.owning(object)))) {
             case WriteOutcome.Written ignored -> true;
@@ -114,6 +118,6 @@ public final class SystemObjects {
     }
 
     private static IllegalStateException unexpected(WriteOutcome outcome) {
-        return new IllegalStateException("a create ended as " + outcome);
+        return new IllegalStateException("unexpected outcome of a create: " + outcome);
     }
 }

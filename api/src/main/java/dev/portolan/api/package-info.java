@@ -1,6 +1,5 @@
 /**
- * What people and programs talk to: the Kubernetes API over any resource store, for kubectl, Helm
- * and informers, and the gRPC placement API.
+ * Portolan's client-facing servers: a Kubernetes API over any resource store, for kubectl, Helm and informers, and the gRPC APIs. Start with {@code ApiServer}.
  */
 @NullMarked
 package dev.portolan.api;

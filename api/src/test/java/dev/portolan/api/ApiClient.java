@@ -27,8 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A plain HTTP client of a {@link RunningServer}, with the administrator's token where nothing else
- * is said.
+ * A blocking HTTP client for a {@link RunningServer}. Methods that take no headers authenticate as the administrator.
  */
 final class ApiClient implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -58,14 +57,18 @@ final class ApiClient implements AutoCloseable {
                                 new WebSocketClientOptions().setSsl(true).setTrustOptions(trust));
     }
 
-    /** A whole answer. */
+    /**
+ * A fully read HTTP response. Header names are in lower case.
+ */
     record Reply(int code, Map<String, String> headers, HttpVersion version, String text) {
         Document json() {
             return Document.parse(text);
         }
     }
 
-    /** A watch under way: its events as they come. */
+    /**
+ * An open watch, which collects events as they arrive.
+ */
     record Watching(List<Document> events, Runnable closer) implements AutoCloseable {
         List<String> seen() {
             return events.stream()
@@ -110,7 +113,9 @@ final class ApiClient implements AutoCloseable {
                                                         bytes.toString()))));
     }
 
-    /** The answer's code to a stranger who announces a body and sends none. */
+    /**
+ * Sends only the headers of an anonymous chunked POST, and returns the response status.
+ */
     int announceAsStranger(String path) {
         HttpClientRequest request = await(http.request(options(HttpMethod.POST, path, Map.of())));
         request.setChunked(true).writeHead();
@@ -128,7 +133,9 @@ final class ApiClient implements AutoCloseable {
         return headers;
     }
 
-    /** Sends a GET, and reads nothing of the response but its head. */
+    /**
+ * Sends a GET and pauses the response after its headers, to simulate a stalled client.
+ */
     Future<HttpClientResponse> stall(String path, Map<String, String> headers) {
         return http.request(options(HttpMethod.GET, path, headers))
                 .compose(request -> {
@@ -140,11 +147,13 @@ final class ApiClient implements AutoCloseable {
                 });
     }
 
-    /** Watches in chunks. */
+    /**
+ * Opens a watch over a streaming HTTP response.
+ */
     Watching watch(String path) {
         List<Document> events = new CopyOnWriteArrayList<>();
         HttpClientRequest request = await(http.request(options(HttpMethod.GET, path, WITH_TOKEN)));
-        // Said before the request is sent: events that come while nobody listens are lost.
+        // Register the handler before sending: Vert.x drops data that arrives without one.
         Future<HttpClientResponse> answered =
                 request.response()
                         .onSuccess(answer -> {
@@ -163,12 +172,11 @@ final class ApiClient implements AutoCloseable {
         await(request.end());
         HttpClientResponse response = await(answered);
         if (response.statusCode() != 200) {
-            throw new AssertionError("a watch was answered with " + response.statusCode());
+            throw new AssertionError("the watch request failed with status " + response.statusCode());
         }
         return new Watching(events, () -> await(request.connection().close()));
     }
 
-    /** Watches by a WebSocket. */
     Watching watchByWebSocket(String path) {
         List<Document> events = new CopyOnWriteArrayList<>();
         WebSocketConnectOptions options =

@@ -76,7 +76,7 @@ class ApiServerIT {
                         "system:masters");
         assertThat(client.get(CONFIG_MAPS, nameless).code()).isEqualTo(400);
         assertThat(client.get(CONFIG_MAPS, Map.of("Impersonate-User", "operator")).code())
-                .as("a stranger")
+                .as("an anonymous client")
                 .isEqualTo(403);
     }
 

@@ -31,7 +31,9 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** Real handshakes with the listener that both the Kubernetes API and gRPC use. */
+/**
+ * Tests server certificate renewal with real TLS handshakes against {@link HttpsListener}.
+ */
 class CertificateRenewalIT {
     private static final String HOST = "api.example.org";
 

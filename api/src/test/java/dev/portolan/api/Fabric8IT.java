@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import java.time.Duration;
 import java.util.Map;
 
-/** The API as the client library of the members' side sees it. */
+/**
+ * Tests the API server with the fabric8 client, which Portolan uses to access member clusters.
+ */
 class Fabric8IT {
     private static final Duration SOON = Duration.ofSeconds(15);
 

@@ -26,7 +26,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** Flow control as HTTP clients see it. */
+/**
+ * Tests per-user flow control and response streaming through the HTTP API.
+ */
 class FairnessIT {
     private static final String MAPS = "/api/v1/namespaces/default/configmaps";
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -19,12 +19,14 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * An API server over memory on a free port of the loopback network, with one administrator's token.
+ * A test API server with an in-memory store on a free loopback port. It has tokens for one administrator and three tenants.
  */
 public final class RunningServer implements AutoCloseable {
     public static final String TOKEN = "the-operators-token";
 
-    /** Users without roles; each one's token is its name. */
+    /**
+ * Users without roles. Each user's token equals the user name.
+ */
     static final List<String> TENANTS = List.of("alice", "mallory", "trudy");
 
     private final Vertx vertx = Vertx.vertx();
@@ -82,7 +84,9 @@ public final class RunningServer implements AutoCloseable {
         return vertx;
     }
 
-    /** A kubeconfig with the administrator's token. */
+    /**
+ * Returns a kubeconfig with the administrator's token.
+ */
     public Kubeconfig kubeconfig() {
         return kubeconfig(new Kubeconfig.Token(TOKEN));
     }

@@ -22,8 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * A store, in memory where none is given, that counts the watches on it, and refuses service when
- * it is told to.
+ * A store wrapper for tests that counts open watches and can inject failures. Wraps a new in-memory store by default.
  */
 public final class StoreProbe implements ResourceStore, AutoCloseable {
     private final ResourceStore store;
@@ -44,7 +43,9 @@ public final class StoreProbe implements ResourceStore, AutoCloseable {
         this(memory, memory::close);
     }
 
-    /** Looks at a store that somebody else closes. */
+    /**
+ * Wraps a store that the caller remains responsible for closing.
+ */
     public StoreProbe(ResourceStore store) {
         this(store, () -> {});
     }
@@ -54,12 +55,13 @@ public final class StoreProbe implements ResourceStore, AutoCloseable {
         this.closer = closer;
     }
 
-    /** How many watches are open. */
     public int watches() {
         return watches.get();
     }
 
-    /** From now on refuses writes and reads that need the newest state. */
+    /**
+ * Makes writes and linearizable reads fail until {@link #recover} is called.
+ */
     public void refuse(StoreException.Reason reason) {
         refusal = reason;
     }
@@ -76,7 +78,7 @@ public final class StoreProbe implements ResourceStore, AutoCloseable {
     private void check() {
         StoreException.Reason reason = refusal;
         if (reason != null) {
-            throw new StoreException(reason, "the probe refuses");
+            throw new StoreException(reason, "injected store failure");
         }
     }
 

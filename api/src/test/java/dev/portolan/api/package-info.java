@@ -1,4 +1,6 @@
-/** The API server as its clients see it. */
+/**
+ * Integration tests that call the API server over the network.
+ */
 @NullMarked
 package dev.portolan.api;
 

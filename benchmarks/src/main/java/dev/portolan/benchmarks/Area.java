@@ -2,14 +2,18 @@ package dev.portolan.benchmarks;
 
 import java.util.List;
 
-/** One speed table: {@code portolan bench NAME}. */
+/**
+ * The benchmarks of one area of the system, run by {@code portolan bench AREA}.
+ */
 public interface Area {
+/**
+ * Returns the name that selects this suite on the command line.
+ */
     String name();
 
     /**
-     * Measures every row; bounded in time.
-     *
-     * @param quick a first impression in seconds instead of a result
-     */
+ * Runs all measurements and returns their result rows.
+ * @param quick true for a shorter, less accurate run
+ */
     List<Row> run(boolean quick) throws Exception;
 }

@@ -28,12 +28,11 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 /**
- * {@code portolan bench AREA}: measures one speed table, prints it, keeps it, and fails where a row
- * is short.
+ * The command {@code portolan bench AREA}. It runs one suite, prints and saves the report, and exits with 1 if a goal is missed.
  */
 @Command(
         name = "bench",
-        description = "Measures one speed table; exit code 1 where a row is short of its goal.")
+        description = "Runs the benchmarks of one area. Exits with 1 if a result misses its goal.")
 public final class Bench implements Callable<Integer> {
     private static final List<Area> AREAS =
             List.of(
@@ -50,15 +49,15 @@ public final class Bench implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "AREA", description = "What to measure.")
+    @Parameters(paramLabel = "AREA", description = "The area to measure, such as placement or dns.")
     private String area;
 
     @Option(
             names = "--quick",
-            description = "A first impression in seconds; the result is not kept.")
+            description = "Run a shorter, less accurate measurement, and do not save the result.")
     private boolean quick;
 
-    @Option(names = "--results", description = "Where results are kept.")
+    @Option(names = "--results", description = "The directory for result files.")
     private Path results = Path.of("benchmarks", "results");
 
     private Bench() {}
@@ -77,17 +76,12 @@ public final class Bench implements Callable<Integer> {
                         .orElseThrow(() ->
                                 new CommandLine.ParameterException(
                                         spec.commandLine(),
-                                        "there is no area \""
-                                                + area
-                                                + "\"; there are "
-                                                + AREAS.stream()
-                                                        .map(Area::name)
-                                                        .collect(Collectors.joining(", "))));
+                                        "unknown area \"" + area + "\"; choose one of " + AREAS.stream().map(Area::name).collect(Collectors.joining(", "))));
         Instant at = Instant.now();
         Report report = new Report(area, at, ThisMachine.describe(), quick, chosen.run(quick));
         out.print(report.toText());
         if (!quick) {
-            out.println("kept in " + keep(report));
+            out.println("saved to " + keep(report));
         }
         out.flush();
         return report.isShort() ? 1 : 0;

@@ -10,11 +10,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A process that this one starts and ends. Its output is in a file; it ends with this process, too,
- * unless that is killed: then a child that reads its standard input sees the end of it.
+ * A child process whose output goes to a file. It is killed on close or when this JVM shuts down. If this JVM is itself killed, the child sees end-of-file on its standard input.
  */
 public final class ChildProcess implements AutoCloseable {
-    /** What the launcher gives a resolver, but for what only its first second is about. */
+    /**
+ * The JVM options that {@code ./portolan} uses for a resolver, except those that only affect startup.
+ */
     public static final List<String> RESOLVER =
             List.of("-XX:+UseSerialGC", "-XX:+UseTransparentHugePages", "-Xmx1g");
 
@@ -47,7 +48,9 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** The command that runs a class of these benchmarks as the launcher would run a daemon. */
+    /**
+ * Returns the command that runs a benchmark class with the JVM flags that a daemon needs.
+ */
     public static List<String> java(List<String> options, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -64,7 +67,9 @@ public final class ChildProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** What it and its own children have taken of the processors. */
+    /**
+ * Returns the CPU time used by the process and its live descendants.
+ */
     public Duration cpuTime() {
         return Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .flatMap(handle -> handle.info().totalCpuDuration().stream())
@@ -72,12 +77,13 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
-     * @throws IllegalStateException when it has ended by itself, with where its output is
-     */
+ * Checks that the process is running.
+ * @throws IllegalStateException if it has exited; the message names its output file
+ */
     public void check() {
         if (!process.isAlive()) {
             throw new IllegalStateException(
-                    name + " ended with " + process.exitValue() + "; it said: " + output);
+                    name + " exited with code " + process.exitValue() + "; see " + output);
         }
     }
 
@@ -86,7 +92,7 @@ public final class ChildProcess implements AutoCloseable {
         process.destroyForcibly();
         try {
             if (!process.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(name + " does not end: pid " + process.pid());
+                throw new IllegalStateException(name + " did not exit after SIGKILL: pid " + process.pid());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -100,7 +106,7 @@ public final class ChildProcess implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // This process ends as well: the hook has done, or will do, the same.
+            // The JVM is already shutting down, and running the hook is harmless.
             return;
         }
     }

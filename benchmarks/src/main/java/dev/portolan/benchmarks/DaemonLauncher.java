@@ -6,10 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Starts one control node on loopback with {@code ./portolan daemon}. The working directory must be
- * a built checkout.
- *
- * @param folder holds the node's settings, data and log, and the authority that all nodes share
+ * A launcher of one control node on loopback, through {@code ./portolan daemon}. The working directory must be a built checkout.
+ * @param folder holds the node's settings, data and log, and the certificate authority that all nodes share
  */
 public record DaemonLauncher(Path folder, String node) {
     /**

@@ -9,63 +9,61 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
-/** One operation, done over and over by several at once, each waiting for its answer. */
+/**
+ * A load generator that repeats a blocking operation on several virtual threads, and records throughput and latency.
+ */
 public final class Load {
     private Load() {}
 
-    /** What is done, by which of them, for the how-many-th time. */
+    /**
+ * The operation under test. It receives the worker's index and that worker's iteration number.
+ */
     @FunctionalInterface
     public interface Operation {
         void run(int worker, long number) throws Exception;
     }
 
     /**
-     * What was seen after the warm-up.
-     *
-     * @param perSecond operations that were answered
-     * @param nanos how long each took, ascending
-     */
+ * The measurements after the warm-up.
+ * @param perSecond completed operations per second
+ * @param nanos the latency of each operation, in ascending order
+ */
     public record Seen(double perSecond, List<Long> nanos) {
         /**
-         * The latency that {@code share} of the operations stayed within, in milliseconds.
-         *
-         * @param share 0 to 1
-         */
+ * Returns a latency quantile.
+ * @param share the quantile, from 0 to 1
+ */
         public double quantile(double share) {
             if (nanos.isEmpty()) {
-                throw new IllegalStateException("no operation was answered");
+                throw new IllegalStateException("no operation completed");
             }
             return nanos.get((int) Math.ceil(share * (nanos.size() - 1))) / 1e6;
         }
     }
 
     /**
-     * Operations per second, counted after a warm-up.
-     *
-     * @throws ExecutionException with the first failure
-     */
+ * Returns the operations per second at saturation.
+ * @throws ExecutionException if an operation fails
+ */
     public static double perSecond(int workers, Duration warmUp, Duration time, Operation operation)
             throws InterruptedException, ExecutionException {
         return saturate(workers, warmUp, time, operation).perSecond();
     }
 
     /**
-     * As many operations as the workers can do, each beginning when its last one is answered.
-     *
-     * @throws ExecutionException with the first failure
-     */
+ * Runs a closed loop: each worker starts its next operation as soon as the previous one completes.
+ * @throws ExecutionException if an operation fails
+ */
     public static Seen saturate(int workers, Duration warmUp, Duration time, Operation operation)
             throws InterruptedException, ExecutionException {
         return run(workers, warmUp, time, operation, (worker, number, start) -> System.nanoTime());
     }
 
     /**
-     * Operations at a steady rate. A latency counts from when the operation was due, so that those
-     * that had to wait behind a slow one are seen as well.
-     *
-     * @param perSecond of all workers together
-     * @throws ExecutionException with the first failure
-     */
+ * Runs operations at a fixed rate. Latency counts from the scheduled start, which avoids coordinated omission.
+ * @param perSecond the total rate of all workers
+ * @throws ExecutionException if an operation fails
+ */
     public static Seen pace(
             double perSecond, int workers, Duration warmUp, Duration time, Operation operation)
             throws InterruptedException, ExecutionException {
@@ -79,7 +77,9 @@ public final class Load {
                         start + (long) (every * (number + (double) worker / workers)));
     }
 
-    /** When an operation is due, in nanoseconds of this process. */
+    /**
+ * The scheduled start of each operation, on the {@link System#nanoTime} clock.
+ */
     private interface Schedule {
         long due(int worker, long number, long start);
     }

@@ -4,20 +4,25 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Waiting for what a process that has just been started will say. */
+/**
+ * Polling with a timeout, for example to wait until a child process is ready.
+ */
 public final class Patience {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private Patience() {}
 
     /**
-     * @throws IllegalStateException when it is not there in time
-     */
+ * Polls until the probe returns a value.
+ * @throws IllegalStateException on timeout or interruption
+ */
     public static <T> T until(Duration patience, String what, Supplier<Optional<T>> question) {
         return until(patience, PAUSE, what, question);
     }
 
-    /** Waits likewise, with a given pause between attempts that are expensive. */
+    /**
+ * Polls at the given interval, for probes that are expensive.
+ */
     public static <T> T until(
             Duration patience, Duration pause, String what, Supplier<Optional<T>> question) {
         long end = System.nanoTime() + patience.toNanos();
@@ -34,6 +39,6 @@ public final class Patience {
             }
         }
         throw new IllegalStateException(
-                what + " was not there after " + patience.toSeconds() + " s");
+                "timed out waiting for " + what + " after " + patience.toSeconds() + " s");
     }
 }

@@ -6,7 +6,9 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Free ports on loopback, for processes that are about to start. */
+/**
+ * A finder of free loopback TCP ports for child processes. The ports are not reserved.
+ */
 public final class Ports {
     private Ports() {}
 

@@ -9,13 +9,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 
-/** A finished speed table, as text for a terminal and as JSON to keep. Pure. */
+/**
+ * The results of one suite, which can be formatted for a terminal or as a JSON result file.
+ */
 public record Report(String area, Instant at, Machine machine, boolean quick, List<Row> rows) {
     public Report {
         rows = List.copyOf(rows);
     }
 
-    /** Where it was measured. */
+    /**
+ * The environment of a run. The component names are keys in the result file.
+ */
     public record Machine(
             int cores, long memoryMebibytes, String cpu, String os, String jdk, String commit) {}
 
@@ -23,7 +27,9 @@ public record Report(String area, Instant at, Machine machine, boolean quick, Li
         return rows.stream().anyMatch(row -> !row.isReached());
     }
 
-    /** A line for each row: what, reached, goal, peer, {@code ok} or {@code short}. */
+    /**
+ * Formats one line per row: label, measured value, goal, peer's result, and {@code ok} or {@code short}.
+ */
     public String toText() {
         int width = rows.stream().mapToInt(row -> row.what().length()).max().orElse(0);
         StringBuilder text = new StringBuilder();

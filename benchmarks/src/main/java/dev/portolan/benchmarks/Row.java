@@ -3,21 +3,20 @@ package dev.portolan.benchmarks;
 import java.util.Optional;
 
 /**
- * One line of a speed table.
- *
- * @param what was measured, under which circumstances
- * @param reached in {@code unit}
- * @param goal what must be reached
- * @param peer what another project reached, in words: in the same run unless they say otherwise;
- *     empty where there is nothing to compare with
+ * One measurement in a benchmark report, with its goal.
+ * @param what the quantity and its conditions; identifies the row across result files
+ * @param reached the measured value, in {@code unit}
+ * @param goal the bound that the value must meet
+ * @param peer the result of a baseline such as etcd or NSD, from the same run unless the text says otherwise
  */
 public record Row(String what, double reached, String unit, Goal goal, Optional<String> peer) {
-    /** Whether the goal is reached. */
     public boolean isReached() {
         return goal.isReachedBy(reached);
     }
 
-    /** A bound on a figure. */
+    /**
+ * An inclusive upper or lower bound on a measurement.
+ */
     public sealed interface Goal {
         boolean isReachedBy(double value);
 
@@ -38,7 +37,9 @@ public record Row(String what, double reached, String unit, Goal goal, Optional<
         }
     }
 
-    /** A row without a peer. */
+    /**
+ * Returns a row without a baseline.
+ */
     public static Row of(String what, double reached, String unit, Goal goal) {
         return new Row(what, reached, unit, goal, Optional.empty());
     }

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** A folder on disk for one measurement, gone with all that is in it when closed. */
+/**
+ * A temporary directory for one measurement. Closing deletes it recursively.
+ */
 public record ScratchFolder(Path path) implements AutoCloseable {
     public static ScratchFolder create(String prefix) throws IOException {
         return new ScratchFolder(Files.createTempDirectory(prefix));

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Looks up what a result was measured on. What cannot be found out is {@code unknown}. */
+/**
+ * The source of the hardware, OS, JDK and Git commit in a report. Details that cannot be read are {@code unknown}, or 0 for memory.
+ */
 final class ThisMachine {
     private static final String UNKNOWN = "unknown";
 

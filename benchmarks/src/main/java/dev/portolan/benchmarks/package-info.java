@@ -1,6 +1,5 @@
 /**
- * Benchmarks, with JMH for the parts and with whole processes for the rest. A result is kept with
- * its machine, JDK and commit.
+ * The shared parts of the benchmarks: load generation, child processes and reports. The subpackages hold the suites, which use JMH for single components and real processes for end-to-end measurements.
  */
 @NullMarked
 package dev.portolan.benchmarks;

@@ -9,10 +9,12 @@ import dev.portolan.chaos.tenants.TenantsChaos;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code portolan chaos SUITE}: long runs of one suite of faults, by seed. */
+/**
+ * {@code portolan chaos SUITE}: the entry point for long runs of the fault injection and fuzzing suites.
+ */
 @Command(
         name = "chaos",
-        description = "Real processes under faults and bad input, by seed.",
+        description = "Run long fault injection and fuzzing tests.",
         subcommands = {
             ApiChaos.class,
             ControlChaos.class,

@@ -1,7 +1,5 @@
 /**
- * Whole-system tests. Simulation of many nodes in one thread under virtual time with seeds, real
- * processes under kill, pause, partition and a full disk, and the rules that this repository keeps
- * of itself.
+ * Whole-system tests: a seeded, single-threaded simulation in virtual time, fault injection against real processes (kill, pause, partition, disk faults), fuzzers, and checks of the repository's own conventions.
  */
 @NullMarked
 package dev.portolan.chaos;

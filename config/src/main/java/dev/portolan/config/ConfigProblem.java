@@ -1,12 +1,10 @@
 package dev.portolan.config;
 
 /**
- * One thing that is wrong with the settings.
- *
- * @param where {@code portolan.yaml:12}, {@code environment PORTOLAN_API_LISTEN} or {@code flag
- *     --set}
- * @param key the setting, as {@code api.listen}; empty where the whole source is meant
- * @param message what is wrong and what would be right
+ * One error in the daemon's settings.
+ * @param where the source of the value: {@code portolan.yaml:12}, {@code environment PORTOLAN_API_LISTEN} or {@code flag --set}
+ * @param key the setting, such as {@code api.listen}; empty if the error concerns the whole source
+ * @param message a description of the error and of the expected value
  */
 public record ConfigProblem(String where, String key, String message) {
     @Override

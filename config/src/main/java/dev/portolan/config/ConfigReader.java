@@ -15,8 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Turns sources into settings, or into the list of everything that is wrong with them. Pure: reads
- * no file itself.
+ * The parser and validator of the daemon's settings, which also defines their defaults and ranges. It does no I/O: the caller supplies the file's text, the environment and the flags.
  */
 public final class ConfigReader {
     private static final String NAME = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
@@ -30,7 +29,9 @@ public final class ConfigReader {
         this.settings = new SettingsReader(sources, problems);
     }
 
-    /** The settings, or all problems at once. */
+    /**
+ * Returns the validated settings, or every problem that was found.
+ */
     public static ConfigResult read(ConfigSources sources) {
         ConfigReader reader = new ConfigReader(sources);
         PortolanConfig config = reader.config();
@@ -131,9 +132,7 @@ public final class ConfigReader {
             if (file.isEmpty()) {
                 settings.problem(
                         key,
-                        "is missing: give all of "
-                                + String.join(", ", files.keySet())
-                                + ", or none for a certificate of the authority in api.pki");
+                        "is missing: set all of " + String.join(", ", files.keySet()) + ", or none to use the certificate authority in api.pki");
             }
         });
         return Optional.empty();
@@ -150,24 +149,26 @@ public final class ConfigReader {
         checkNames(self, peers);
     }
 
-    /** A running cluster may have any number of nodes for a while. */
+    /**
+ * Checks the settings of a joining node. Any cluster size is allowed, because nodes are added one at a time.
+ */
     private void checkJoin(String self, List<PortolanConfig.Peer> peers) {
-        // The default is the name of the node that was there first.
+        // The name must be explicit: the default is probably taken by the first node.
         var _ = settings.required("node.name", text -> text);
         checkNames(self, peers);
         if (peers.stream().allMatch(peer -> peer.name().equals(self))) {
             settings.problem(
                     "control.peers",
-                    "must name a node that runs, for this one to join: {name, address}");
+                    "must include a running node to join: {name, address}");
         }
     }
 
     private void checkNames(String self, List<PortolanConfig.Peer> peers) {
         if (peers.stream().noneMatch(peer -> peer.name().equals(self))) {
-            settings.problem("control.peers", "must name this node, " + self + ", as well");
+            settings.problem("control.peers", "must include this node, " + self);
         }
         if (peers.stream().map(PortolanConfig.Peer::name).distinct().count() < peers.size()) {
-            settings.problem("control.peers", "names a node twice");
+            settings.problem("control.peers", "lists a node twice");
         }
     }
 
@@ -229,10 +230,7 @@ public final class ConfigReader {
         if (!near.isEmpty() && !near.matches(NAME)) {
             settings.problem(
                     "dns.near",
-                    "\""
-                            + near
-                            + "\" is not the name of a member: use lower-case letters, digits and"
-                            + " '-'");
+                    "\"" + near + "\" is not a valid member cluster name: use lower-case letters, digits and '-'");
             return Optional.empty();
         }
         return near.isEmpty() ? Optional.empty() : Optional.of(near);
@@ -263,13 +261,11 @@ public final class ConfigReader {
                 return new PortolanConfig.Telemetry(Optional.of(url));
             }
         } catch (URISyntaxException e) {
-            // Said below, as for what parses and is none.
+            // Reported below, like a URL that parses but is not HTTP.
         }
         settings.problem(
                 "telemetry.traces",
-                "\""
-                        + traces
-                        + "\" is no address of a collector: write http://HOST:4318/v1/traces");
+                "\"" + traces + "\" is not an OTLP collector URL: write http://HOST:4318/v1/traces");
         return new PortolanConfig.Telemetry(Optional.empty());
     }
 

@@ -1,4 +1,6 @@
 package dev.portolan.config;
 
-/** One scalar as it was written, and where. */
+/**
+ * The unparsed text of one setting, with its location (file and line, variable or flag) for error messages.
+ */
 record SettingValue(String text, String where) {}

@@ -19,9 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Reads typed values from the layered sources, and remembers what was wrong and what nobody asked
- * for. A value that does not parse is a problem and yields the default, so that reading goes on and
- * finds the other problems.
+ * Typed access to settings from flags, the environment and the file, in that order of precedence. It records each key that is read, so that the others can be reported as unknown. An invalid value is reported and replaced by its default, so that one pass finds all problems.
  */
 final class SettingsReader {
     private static final String PREFIX = "PORTOLAN_";
@@ -61,7 +59,9 @@ final class SettingsReader {
         return read(key, Optional.empty(), text -> Optional.of(Path.of(text)));
     }
 
-    /** A duration from {@code least} to {@code most}. */
+    /**
+ * Reads a duration between {@code min} and {@code max}, inclusive.
+ */
     Duration duration(String key, Duration fallback, Duration least, Duration most) {
         return read(
                 key,
@@ -92,7 +92,7 @@ final class SettingsReader {
                             return value;
                         }
                     } catch (NumberFormatException e) {
-                        // said below, as for a number out of range
+                        // Reported below, like a number that is out of range.
                     }
                     throw new IllegalArgumentException(
                             "must be a whole number from "
@@ -105,7 +105,9 @@ final class SettingsReader {
                 });
     }
 
-    /** {@code true} or {@code false}; the latter where nothing is set. */
+    /**
+ * Reads a boolean that defaults to false.
+ */
     boolean flag(String key) {
         return read(
                 key,
@@ -134,10 +136,12 @@ final class SettingsReader {
         return elements(key).stream().map(element -> text(element, "")).toList();
     }
 
-    /** The paths of a list's elements: {@code control.peers[0]}, … */
+    /**
+ * Returns the keys of a list's elements, such as {@code control.peers[0]}. Only the file can define a list.
+ */
     List<String> elements(String key) {
         if (find(key).filter(value -> !value.text().isEmpty()).isPresent()) {
-            problem(key, "must be a list in the settings file, as [a, b]");
+            problem(key, "must be a list in the settings file, such as [a, b]");
         }
         known.add(key);
         Pattern element = Pattern.compile(Pattern.quote(key) + "\\[(\\d+)].*");
@@ -151,7 +155,9 @@ final class SettingsReader {
         return IntStream.range(0, count).mapToObj(index -> key + "[" + index + "]").toList();
     }
 
-    /** As {@link #read}, for a value that has no default. */
+    /**
+ * Reads a setting without a default. Reports a problem and returns empty if it is missing or invalid.
+ */
     <T> Optional<T> required(String key, Function<String, T> parser) {
         Optional<T> value = read(key, Optional.<T>empty(), text -> Optional.of(parser.apply(text)));
         if (value.isEmpty() && find(key).isEmpty()) {
@@ -173,7 +179,9 @@ final class SettingsReader {
         problems.add(new ConfigProblem(where, key, message));
     }
 
-    /** Adds a problem for everything that was set and never asked for. */
+    /**
+ * Reports every key that is set but was never read. Call it after reading all settings.
+ */
     void refuseUnknown() {
         file.forEach((key, value) -> {
             if (!known.contains(key)) {
@@ -190,7 +198,7 @@ final class SettingsReader {
                                 new ConfigProblem(
                                         "environment " + name,
                                         "",
-                                        "sets nothing that Portolan knows")));
+                                        "matches no setting")));
         flags.keySet().stream()
                 .sorted()
                 .filter(key -> !known.contains(key))
@@ -230,8 +238,8 @@ final class SettingsReader {
                 .filter(candidate -> !candidate.contains("["))
                 .filter(candidate -> distance(candidate, key) <= 3)
                 .findFirst()
-                .map(candidate -> "is not a setting; " + candidate + " is")
-                .orElse("is not a setting; the settings here are " + siblings(key));
+                .map(candidate -> "is not a setting; did you mean " + candidate + "?")
+                .orElse("is not a setting; expected one of " + siblings(key));
     }
 
     private List<String> siblings(String key) {
@@ -254,7 +262,9 @@ final class SettingsReader {
         return dot < 0 ? "" : key.substring(0, dot);
     }
 
-    /** {@code node.dataDir} is set by {@code PORTOLAN_NODE_DATA_DIR}. */
+    /**
+ * Returns a key's environment variable: {@code PORTOLAN_NODE_DATA_DIR} for {@code node.dataDir}.
+ */
     static String variable(String key) {
         return PREFIX
                 + key.replaceAll("([a-z])([A-Z])", "$1_$2")
@@ -266,10 +276,7 @@ final class SettingsReader {
         Matcher matcher = DURATION.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "\""
-                            + text
-                            + "\" is not a duration: write a whole number with a unit, as 500ms,"
-                            + " 30s, 5m, 1h");
+                    "\"" + text + "\" is not a duration: write a whole number with a unit, such as 500ms, 30s, 5m or 1h");
         }
         long amount = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {
@@ -285,6 +292,9 @@ final class SettingsReader {
         return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
     }
 
+/**
+ * Returns the Levenshtein distance.
+ */
     private static int distance(String a, String b) {
         int[] row = IntStream.rangeClosed(0, b.length()).toArray();
         for (int i = 1; i <= a.length(); i++) {

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Flattens a YAML file into scalars by path, each with its line: {@code control.peers[0].name}. */
+/**
+ * The parser of the settings file. It flattens YAML into scalars keyed by path, such as {@code control.peers[0].name}, and keeps line numbers for error messages.
+ */
 final class YamlSettings {
     private final String fileName;
     private final List<ConfigProblem> problems;
@@ -27,8 +29,8 @@ final class YamlSettings {
     }
 
     /**
-     * Values by path in the order of the file; what does not parse is added to {@code problems}.
-     */
+ * Returns the scalars by path, in file order, and adds syntax errors to {@code problems}.
+ */
     static Map<String, SettingValue> flatten(
             String fileName, String yaml, List<ConfigProblem> problems) {
         YamlSettings settings = new YamlSettings(fileName, problems);
@@ -54,7 +56,7 @@ final class YamlSettings {
                     new ConfigProblem(
                             where(node),
                             "",
-                            "must be a mapping of sections, as node:, api:, dns:"));
+                            "must be a mapping of sections such as node:, api: and dns:"));
         }
     }
 
@@ -81,7 +83,7 @@ final class YamlSettings {
                     entry.getValueNode());
         } else {
             problems.add(
-                    new ConfigProblem(where(entry.getKeyNode()), path, "a key must be a word"));
+                    new ConfigProblem(where(entry.getKeyNode()), path, "a key must be a scalar"));
         }
     }
 

@@ -1,6 +1,5 @@
 /**
- * The daemon's settings as one typed, immutable tree. Unknown keys are refused and all problems are
- * reported at once, each with its place in the file.
+ * The daemon's settings as one typed, immutable tree. The reader rejects unknown keys and reports all problems at once, each with its location.
  */
 @NullMarked
 package dev.portolan.config;

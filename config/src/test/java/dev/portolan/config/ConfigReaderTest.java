@@ -75,9 +75,8 @@ class ConfigReaderTest {
                                 + " lower-case letters, digits and '-'",
                         "portolan.yaml:4: api.listen: \"here\" is not an address with a port: write"
                                 + " 0.0.0.0:8443, [::1]:8443 or host:8443",
-                        "portolan.yaml:7: members.unreachableAfter: \"5 parsecs\" is not a"
-                            + " duration: write a whole number with a unit, as 500ms, 30s, 5m, 1h",
-                        "portolan.yaml:5: api.lisen: is not a setting; api.listen is");
+                        "portolan.yaml:7: members.unreachableAfter: \"5 parsecs\" is not a duration: write a whole number with a unit, such as 500ms, 30s, 5m or 1h",
+                        "portolan.yaml:5: api.lisen: is not a setting; did you mean api.listen?");
     }
 
     @Test
@@ -102,14 +101,8 @@ class ConfigReaderTest {
                                     certificate: a.crt
                                 """))
                 .containsExactly(
-                        "portolan.yaml:3: control.tls.key: is missing: give all of"
-                                + " control.tls.certificate, control.tls.key,"
-                                + " control.tls.authority, or none for a certificate of the"
-                                + " authority in api.pki",
-                        "portolan.yaml:3: control.tls.authority: is missing: give all of"
-                                + " control.tls.certificate, control.tls.key,"
-                                + " control.tls.authority, or none for a certificate of the"
-                                + " authority in api.pki");
+                        "portolan.yaml:3: control.tls.key: is missing: set all of control.tls.certificate, control.tls.key, control.tls.authority, or none to use the certificate authority in api.pki",
+                        "portolan.yaml:3: control.tls.authority: is missing: set all of control.tls.certificate, control.tls.key, control.tls.authority, or none to use the certificate authority in api.pki");
     }
 
     @Test
@@ -152,9 +145,8 @@ class ConfigReaderTest {
         assertThat(problems("control: {join: true}"))
                 .containsExactly(
                         "settings: node.name: is missing",
-                        "portolan.yaml:1: control.peers: must name this node, portolan-1, as well",
-                        "portolan.yaml:1: control.peers: must name a node that runs, for this one"
-                                + " to join: {name, address}");
+                        "portolan.yaml:1: control.peers: must include this node, portolan-1",
+                        "portolan.yaml:1: control.peers: must include a running node to join: {name, address}");
         assertThat(problems("control: {join: maybe}"))
                 .containsExactly(
                         "portolan.yaml:1: control.join: must be true or false, not \"maybe\"");
@@ -173,7 +165,7 @@ class ConfigReaderTest {
                                 """))
                 .containsExactly(
                         "portolan.yaml:4: control.peers[0].address: is missing",
-                        "portolan.yaml:4: control.peers: must name this node, a, as well");
+                        "portolan.yaml:4: control.peers: must include this node, a");
     }
 
     @Test
@@ -215,7 +207,7 @@ class ConfigReaderTest {
                                                         + " \"x\""),
                         second ->
                                 assertThat(second)
-                                        .startsWith("environment PORTOLAN_NONSENSE: sets nothing"),
+                                        .startsWith("environment PORTOLAN_NONSENSE: matches no setting"),
                         third ->
                                 assertThat(third)
                                         .startsWith("flag --set: dns.zone: is not a setting"));

@@ -47,8 +47,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * One node of the control cluster: its copy of the replicated state behind the ports of the model.
- * What it acknowledged survives a crash of all nodes. Safe for use by many threads.
+ * One node of the control cluster. Runs the command log and the state machine, and exposes them through the ports of the model. Acknowledged writes survive a crash of all nodes. Thread-safe.
  */
 public final class ControlNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControlNode.class);
@@ -116,13 +115,11 @@ public final class ControlNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node; it finds the others and a leader in the background, see {@link #awaitReady}.
-     *
-     * @param fatal called when going on could lose or corrupt data; must end the process
-     * @throws IllegalStateException when the data directory is in use, damaged or belongs to other
-     *     peers
-     * @throws java.io.UncheckedIOException when the directory or the port cannot be used
-     */
+ * Starts a node. Connecting to peers and electing a leader happen in the background; see {@link #awaitReady}.
+ * @param fatal called if continuing could lose or corrupt data; must end the process
+ * @throws IllegalStateException if the data directory is in use, damaged or belongs to other peers
+ * @throws java.io.UncheckedIOException if the directory or the port cannot be used
+ */
     public static ControlNode start(ControlOptions options, FatalHandler fatal) {
         return new ControlNode(
                 options,
@@ -158,16 +155,17 @@ public final class ControlNode implements AutoCloseable {
                 options.credentials());
     }
 
-    /** As above; a fatal error is logged and halts the JVM. */
+    /**
+ * Starts a node that logs a fatal error and then halts the JVM.
+ */
     public static ControlNode start(ControlOptions options) {
         return start(options, ControlNode::halt);
     }
 
     /**
-     * Waits until this node reaches a leader and has everything acknowledged so far.
-     *
-     * @throws StoreException when that takes longer than {@code patience}
-     */
+ * Waits until this node has reached a leader and applied every write acknowledged so far.
+ * @throws StoreException on timeout
+ */
     public void awaitReady(Duration patience) {
         LogIndex index = log.readIndex(patience);
         LOG.info(
@@ -178,11 +176,10 @@ public final class ControlNode implements AutoCloseable {
     }
 
     /**
-     * Waits until this node has the state again with which it was stopped.
-     *
-     * @return whether there is one that can be served before a leader is reached
-     * @throws StoreException when that takes longer than {@code patience}
-     */
+ * Waits until this node has reloaded its state from its own disk.
+ * @return true if there is state to serve before a leader is reached
+ * @throws StoreException on timeout
+ */
     public boolean recall(Duration patience) {
         try {
             LogIndex index = log.recalled().get(patience.toMillis(), TimeUnit.MILLISECONDS);
@@ -191,10 +188,10 @@ public final class ControlNode implements AutoCloseable {
             return revision.isAfter(Revision.ZERO);
         } catch (ExecutionException | TimeoutException e) {
             throw new StoreException(
-                    Reason.UNAVAILABLE, "this node's own state could not be read in time", e);
+                    Reason.UNAVAILABLE, "cannot load this node's state from disk within the timeout", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(Reason.CLOSED, "interrupted while the state was read", e);
+            throw new StoreException(Reason.CLOSED, "interrupted while loading the state from disk", e);
         }
     }
 
@@ -207,7 +204,9 @@ public final class ControlNode implements AutoCloseable {
         cipher.requireReadable(state().list(ResourceType.SECRETS, Namespace.NONE));
     }
 
-    /** The objects, with Secrets decrypted. {@link #state} holds their envelopes. */
+    /**
+ * Returns the object store, which decrypts Secrets. {@link #state} holds them encrypted.
+ */
     public ResourceStore store() {
         return store;
     }
@@ -224,12 +223,16 @@ public final class ControlNode implements AutoCloseable {
         return books;
     }
 
-    /** The nodes, and changes of them. */
+    /**
+ * Returns the interface for listing, adding and removing control nodes.
+ */
     public ControlCluster cluster() {
         return cluster;
     }
 
-    /** This node leads from when everybody who applies the log knows its term. */
+    /**
+ * Returns this node's leadership, which starts only after its {@code BeginTerm} command is committed.
+ */
     public Leadership leadership() {
         return leadership;
     }
@@ -250,35 +253,39 @@ public final class ControlNode implements AutoCloseable {
         return options;
     }
 
-    /** The state of this node as it is. */
+    /**
+ * Returns the latest locally applied state, which may lag behind the leader's.
+ */
     public FederationState state() {
         return copy.state();
     }
 
     /**
-     * Takes a snapshot and drops what it covers from the log, in the background; that happens by
-     * itself as the log grows.
-     */
+ * Takes a snapshot and compacts the log in the background. Compaction also runs automatically as the log grows.
+ */
     public void compact() {
         log.compact();
     }
 
-    /** How often this node has forced its journal to disk since it started. */
+    /**
+ * Returns the number of journal fsyncs since this node started.
+ */
     public long forced() {
         return log.forced();
     }
 
     /**
-     * Has another node lead before this one leaves, which takes a moment; without it the others
-     * wait for an election.
-     */
+ * Transfers leadership to another node if this node leads. Call before shutdown, so that the other nodes do not wait for an election timeout.
+ */
     public void retire() {
         if (leadership.leading().isPresent()) {
             LOG.info("node={} retired={}", options.nodeId(), cluster.transfer(Optional.empty()));
         }
     }
 
-    /** Leaves without a word to the others, as a crash would; what was acknowledged stays. */
+    /**
+ * Stops the node without notifying its peers, as a crash would. Acknowledged writes are kept.
+ */
     @Override
     public void close() {
         leadership.close();
@@ -291,9 +298,8 @@ public final class ControlNode implements AutoCloseable {
     }
 
     /**
-     * Makes the term of a leadership that this node has won known to everybody, before anybody acts
-     * in it.
-     */
+ * Handles a leadership change. A newly elected leader commits its term, which fences earlier leaders, before its controllers may act.
+ */
     private synchronized void beginTerm() {
         Optional<Term> elected = log.leadership().leading();
         leadership.set(Optional.empty());
@@ -325,7 +331,9 @@ public final class ControlNode implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Puts this node's settings in force on all nodes. */
+    /**
+ * Replicates this node's configured retention limits if they differ from those in the state.
+ */
     private void configure() {
         Limits limits = options.limits();
         if (!copy.state().limits().equals(limits)) {

@@ -13,25 +13,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The settings of one node of the control cluster.
- *
- * @param cluster the name of the control cluster; nodes of another one are turned away
- * @param nodeId this node, one of the peers
+ * The settings of one control node.
+ * @param cluster the name of the control cluster; nodes of other clusters are rejected
+ * @param nodeId this node's name, which must be among the peers
  * @param peers all nodes: one, three or five
- * @param dataDir this node's own directory, on a disk
- * @param electionTimeout how long a silent leader is believed in
- * @param heartbeat how often a leader speaks; at most half of the election timeout
- * @param writePatience how long a write waits for a majority and for this node to follow
- * @param readPatience how long a linearizable read waits for the leader's confirmation
- * @param limits of what is remembered; those of the node that leads are in force on all
- * @param clock dates events
- * @param credentials what this node shows the others: a certificate that names it, see {@link
- *     dev.portolan.control.peer.PeerIdentity}; must be there where there are others
- * @param join whether an empty node waits until a running cluster adds it, and founds none; the
- *     peers are then those that it may ask
- * @param engine the same on all nodes
- * @param routes where this node reaches others, if that is not where the cluster knows them to be:
- *     across a translation of addresses
+ * @param dataDir this node's directory on durable storage
+ * @param electionTimeout the time without contact with the leader after which a node starts an election
+ * @param heartbeat the leader's heartbeat interval; at most half the election timeout
+ * @param writePatience the time allowed for a write to be committed and applied locally
+ * @param readPatience the time allowed for a linearizable read to obtain a read index
+ * @param limits the retention limits; the leader's apply to all nodes
+ * @param clock the source of timestamps
+ * @param credentials this node's certificate for mutual TLS, required if there are other nodes; see {@link dev.portolan.control.peer.PeerIdentity}
+ * @param join true if a node without data waits to be added to a running cluster instead of bootstrapping one; {@code peers} then lists the nodes it may contact
+ * @param engine the log implementation, which must be the same on all nodes
+ * @param routes addresses to dial instead of the peers' advertised ones, for example behind NAT
  * @param keyFile the keyset that encrypts Secrets; it may appear and change while the node runs
  */
 public record ControlOptions(
@@ -57,7 +53,9 @@ public record ControlOptions(
         routes = List.copyOf(routes);
     }
 
-    /** The usual settings. */
+    /**
+ * Returns options with defaults for all other settings.
+ */
     public static ControlOptions of(
             String cluster,
             NodeName nodeId,

@@ -1,11 +1,15 @@
 package dev.portolan.control;
 
-/** What replicates the log. Each has files of its own: a node keeps the one that it began with. */
+/**
+ * The implementation that replicates the command log. Each engine has its own file format, so a node cannot switch engines.
+ */
 public enum Engine {
     /**
-     * Our own Raft, {@link dev.portolan.control.raft}: what is used unless something else is asked.
-     */
+ * Portolan's embedded Raft library. This is the default.
+ */
     PORTOLAN,
-    /** Atomix Raft behind guards; its nodes cannot change while it runs. */
+    /**
+ * Atomix Raft with added durability guards. Does not support membership changes.
+ */
     ATOMIX
 }

@@ -14,8 +14,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Tells the control cluster once which feature level this node's version knows, and raises the
- * level when all nodes have told theirs: the last one to tell finds that they have.
+ * A startup task that reports the highest {@link FeatureLevel} this node supports. The last node to report raises the cluster's level to the lowest one reported, which completes a rolling upgrade.
  */
 final class FeatureLevels implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevels.class);
@@ -29,9 +28,9 @@ final class FeatureLevels implements AutoCloseable {
     private final Thread thread = Thread.ofVirtual().name("feature-level").unstarted(this::run);
 
     /**
-     * @param nodes all nodes of the control cluster
-     * @param known by this version
-     */
+ * @param nodes supplies the names of all control nodes
+ * @param known the highest level that this version supports
+ */
     FeatureLevels(
             Proposer proposer,
             Supplier<FederationState> state,
@@ -45,7 +44,9 @@ final class FeatureLevels implements AutoCloseable {
         this.known = known;
     }
 
-    /** Tells in the background until it was heard. */
+    /**
+ * Starts reporting in the background, retrying until the report is committed.
+ */
     void start() {
         thread.start();
     }
@@ -55,7 +56,9 @@ final class FeatureLevels implements AutoCloseable {
         thread.interrupt();
     }
 
-    /** The command that brings this node's report, or the level, further; empty when done. */
+    /**
+ * Returns the next command to propose: first this node's report, then a raise of the level if possible. Returns empty when done.
+ */
     Optional<Command> next() {
         FederationState now = state.get();
         if (!now.reportOf(self).equals(Optional.of(known))) {

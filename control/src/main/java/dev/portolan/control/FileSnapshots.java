@@ -23,17 +23,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A replica's snapshots as files in its data directory. The log's own snapshot holds nothing but
- * the index of a file; a node that has no such file fetches one from the others, this or a later
- * one.
+ * Snapshot storage in files in the node's data directory. The Raft snapshot holds only the log index that identifies a file. A node that lacks the file downloads it, or a later one, from its peers.
  */
 final class FileSnapshots implements StateSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshots.class);
 
-    /** In the node's directory. */
+    /**
+ * The subdirectory of the data directory that holds the files.
+ */
     static final String FOLDER = "snapshots";
 
-    /** Unlike any first byte of {@link SnapshotCodec}, whose bytes older logs hold themselves. */
+    /**
+ * The first byte of a file reference. Differs from every format byte of {@link SnapshotCodec}, because older logs store the encoded state inline.
+ */
     private static final byte IN_A_FILE = 'F';
 
     private static final Duration WRITING = Duration.ofMinutes(10);
@@ -42,15 +44,15 @@ final class FileSnapshots implements StateSnapshots {
     private final Path folder;
     private final Duration fetching;
     private volatile Others others = Others.NONE;
-    // guarded by this; opened when the log runs and with it has locked the data directory
+    // Guarded by this. Opened lazily, after the log has locked the data directory.
     private @Nullable Opened opened;
 
     private record Opened(
             SnapshotFiles files, BackgroundSnapshots background, SnapshotServer server) {}
 
     /**
-     * @param fetching how long the others are asked for a file that is missing here
-     */
+ * @param fetching the time allowed for finding a peer that can supply a missing file
+ */
     FileSnapshots(Path folder, Duration fetching) {
         this.folder = folder;
         this.fetching = fetching;
@@ -62,7 +64,9 @@ final class FileSnapshots implements StateSnapshots {
         return inAFile(index);
     }
 
-    /** Puts a state into the folder of a node that does not run; as {@link #take}, on disk. */
+    /**
+ * Writes a snapshot durably into the directory of a stopped node, and returns the same file reference as {@link #take}.
+ */
     static byte[] place(Path folder, LogIndex index, FederationState state) {
         SnapshotFiles.in(folder).write(index, target -> SnapshotCodec.write(state, target));
         return inAFile(index);
@@ -90,10 +94,9 @@ final class FileSnapshots implements StateSnapshots {
     }
 
     /**
-     * As {@link #restore}, of a node that does not run.
-     *
-     * @throws SnapshotException when the file is damaged or not there
-     */
+ * Reads a snapshot of a stopped node. Unlike {@link #restore}, never contacts peers.
+ * @throws SnapshotException if the file is damaged or missing
+ */
     static Restored read(Path folder, LogIndex index, byte[] taken) {
         return named(taken)
                 .map(named -> read(SnapshotFiles.in(folder), named))
@@ -104,7 +107,9 @@ final class FileSnapshots implements StateSnapshots {
         return new Restored(index, files.read(index, SnapshotCodec::read));
     }
 
-    /** The file that holds the state; empty where the bytes do themselves. */
+    /**
+ * Returns the index of the referenced file, or empty if the data holds the state inline.
+ */
     private static Optional<LogIndex> named(byte[] taken) {
         return taken.length == 0 || taken[0] != IN_A_FILE
                 ? Optional.empty()
@@ -136,7 +141,9 @@ final class FileSnapshots implements StateSnapshots {
         return opened;
     }
 
-    /** Asks the others in turn until one has it. */
+    /**
+ * Tries each peer in turn until a download succeeds or the timeout expires.
+ */
     private LogIndex fetch(LogIndex atLeast, SnapshotFiles files) {
         long end = System.nanoTime() + fetching.toNanos();
         while (System.nanoTime() < end) {
@@ -149,15 +156,7 @@ final class FileSnapshots implements StateSnapshots {
             pause();
         }
         throw new SnapshotException(
-                "the snapshot of entry "
-                        + atLeast.value()
-                        + " is not in "
-                        + folder
-                        + ", and none of "
-                        + others.nodes()
-                        + " gave it within "
-                        + fetching.toSeconds()
-                        + " s: start the other nodes, then this one again");
+                "the snapshot at index " + atLeast.value() + " is missing from " + folder + " and could not be fetched from " + others.nodes() + " within " + fetching.toSeconds() + " s: start the other nodes, then restart this one");
     }
 
     private Optional<LogIndex> fetch(LogIndex atLeast, SnapshotFiles files, NodeName node) {
@@ -182,7 +181,7 @@ final class FileSnapshots implements StateSnapshots {
             Thread.sleep(ASK_AGAIN);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SnapshotException("interrupted while a snapshot was fetched", e);
+            throw new SnapshotException("interrupted while fetching a snapshot", e);
         }
     }
 }

@@ -25,8 +25,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The first node of a control cluster that begins with a backup. The others join it: a log that two
- * nodes had from two files would look the same, and not be.
+ * Restores a backup into the data directory of the first node of a new control cluster.
+ * 
+ * <p>All other nodes must join that node with empty disks. If each restored a file of its own, their logs could match in index and term while their states differ.
  */
 public final class FirstNode {
     private static final String UNFINISHED = ".unfinished";
@@ -34,16 +35,14 @@ public final class FirstNode {
     private FirstNode() {}
 
     /**
-     * Makes the directory ({@link ControlOptions#dataDir}) of a node that is a control cluster by
-     * itself, with the state of a backup. It is there as a whole, and on disk, or not at all.
-     *
-     * @param directory must be missing or empty
-     * @param self the node and where others reach it
-     * @param age of the backup, see {@link Restored}
-     * @param random for the number of the new disk
-     * @return the state that the cluster begins with
-     * @throws BackupException when that cannot be done; says why
-     */
+ * Creates the data directory ({@link ControlOptions#dataDir}) of a single-node cluster from a backup, atomically and durably.
+ * @param directory must be missing or empty
+ * @param self the node's name and advertised address
+ * @param age the age of the backup, which determines how far the revision jumps; see {@link Restored}
+ * @param random the source of the new disk ID
+ * @return the initial state of the new cluster
+ * @throws BackupException if the directory is not empty or cannot be written
+ */
     public static FederationState restore(
             Backup backup, Duration age, Path directory, NodeAddress self, RandomGenerator random) {
         Path whole = directory.toAbsolutePath();
@@ -59,7 +58,7 @@ public final class FirstNode {
         } catch (IOException | UncheckedIOException | IllegalStateException e) {
             clear(unfinished, e);
             throw new BackupException(
-                    directory + " cannot be made (" + e.getMessage() + "): choose another place",
+                    "cannot create " + directory + " (" + e.getMessage() + "): choose another location",
                     e);
         }
     }
@@ -71,9 +70,7 @@ public final class FirstNode {
         try (Stream<Path> files = Files.list(directory)) {
             if (files.findAny().isPresent()) {
                 throw new BackupException(
-                        directory
-                                + " is not empty: a backup begins a new control cluster. Where the"
-                                + " old one is lost for good, move this folder away");
+                        directory + " is not empty: a restore starts a new control cluster. If the old cluster is permanently lost, move this directory away");
             }
         }
     }

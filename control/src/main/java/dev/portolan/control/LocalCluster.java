@@ -20,8 +20,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * A control cluster of one, three or five nodes in one process, on free loopback ports: for the
- * demo and for tests.
+ * A control cluster of one, three or five nodes that runs in one process on loopback ports. Used by the demo and by tests.
  */
 public final class LocalCluster implements AutoCloseable {
     private final Path directory;
@@ -45,11 +44,10 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Starts all nodes; {@link ControlNode#awaitReady} tells when they are.
-     *
-     * @param directory gets one folder for each node
-     * @param settings changes the usual ones
-     */
+ * Starts all nodes without waiting for an election; see {@link #awaitReady}.
+ * @param directory the parent of the nodes' data directories
+ * @param settings adjusts each node's default options
+ */
     public static LocalCluster start(
             int size,
             Path directory,
@@ -66,22 +64,27 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** The nodes that run, in the order of their names. */
+    /**
+ * Returns the running nodes, sorted by name.
+ */
     public synchronized List<ControlNode> nodes() {
         return List.copyOf(running.values());
     }
 
-    /** The node that leads, if there is one. */
     public Optional<ControlNode> leader() {
         return nodes().stream().filter(node -> node.leadership().leading().isPresent()).findFirst();
     }
 
-    /** Waits until every node that runs has everything acknowledged so far. */
+    /**
+ * Waits until every running node has applied all writes acknowledged so far.
+ */
     public void awaitReady(Duration patience) {
         nodes().forEach(node -> node.awaitReady(patience));
     }
 
-    /** Starts a node, with what it has on disk. */
+    /**
+ * Starts or restarts a node from its data directory.
+ */
     public synchronized ControlNode start(NodeName id) {
         ControlNode node =
                 ControlNode.start(
@@ -93,7 +96,9 @@ public final class LocalCluster implements AutoCloseable {
         return node;
     }
 
-    /** Ends a node as a crash would. */
+    /**
+ * Stops a node without notifying its peers, as a crash would.
+ */
     public void stop(NodeName id) {
         ControlNode node = remove(id);
         if (node != null) {

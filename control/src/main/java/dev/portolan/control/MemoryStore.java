@@ -11,12 +11,12 @@ import dev.portolan.model.resource.StoreException.Reason;
 import java.time.Duration;
 
 /**
- * The same versioned store without a log: for simulated members and tests. Nothing outlives it.
- * Every read level is served from memory; a write is visible when it returns. Safe for use by many
- * threads.
+ * A store that runs the state machine in memory, without a log or persistence. Used by simulated member clusters and tests. A write is visible at every read level as soon as it returns. Thread-safe.
  */
 public final class MemoryStore extends VersionedStore implements AutoCloseable {
-    /** Changes that are kept for watches and reads of the past, where no other number is given. */
+    /**
+ * The default number of changes retained for watches and reads at past revisions.
+ */
     public static final int HISTORY = 10_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -28,8 +28,8 @@ public final class MemoryStore extends VersionedStore implements AutoCloseable {
     }
 
     /**
-     * @param historyLimit how many changes are kept for watches and reads of the past
-     */
+ * @param historyLimit the number of changes retained for watches and reads at past revisions
+ */
     public MemoryStore(int historyLimit) {
         this(new LocalCopy(FederationState.empty(Limits.INITIAL.withHistoryChanges(historyLimit))));
     }
@@ -47,14 +47,18 @@ public final class MemoryStore extends VersionedStore implements AutoCloseable {
         return copy.advance(state -> state.apply(command)).result();
     }
 
-    /** There is no other copy. */
+    /**
+ * Does nothing: the only replica is always up to date.
+ */
     @Override
     void confirm() {}
 
     @Override
     void requireState() {}
 
-    /** Ends every watch and refuses further writes. */
+    /**
+ * Closes all watches and rejects further writes.
+ */
     @Override
     public void close() {
         copy.close();

@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Carries commands to the log and waits for their result here. While time is left, a command whose
- * fate is unknown is sent again under the same name, under which it takes effect once; when time is
- * over, it is reported as ambiguous and never sent again. Safe for use by many threads.
+ * Proposes commands to the log and waits until the local state machine has applied them.
+ * 
+ * <p>A command with an unknown outcome is retried under the same {@link RequestId}, which the state machine deduplicates. After the timeout it is reported as ambiguous and never sent again. Thread-safe.
  */
 final class Proposer {
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -34,10 +34,12 @@ final class Proposer {
     private final String label;
     private final Duration patience;
     private final ReentrantLock opening = new ReentrantLock();
-    // written under the lock
+    // Written under sessionLock.
     private volatile @Nullable Client client;
 
-    /** A name under which requests are told from repetitions, and how many there were. */
+    /**
+ * A client session: the name under which requests are deduplicated, and the last sequence number used.
+ */
     private record Client(String name, AtomicLong sequence) {
         RequestId next() {
             return new RequestId(name, sequence.incrementAndGet());
@@ -45,13 +47,14 @@ final class Proposer {
     }
 
     /**
-     * @param certain whether the result is what became of every time that the request was sent
-     */
+ * The result of sending a request.
+ * @param certain true if no earlier attempt of the request can have had a different result
+ */
     private record Outcome(Result result, boolean certain) {}
 
     /**
-     * @param label names this node, for people
-     */
+ * @param label a human-readable prefix for this node's session names
+ */
     Proposer(CommandLog log, Replica replica, String label, Duration patience) {
         this.log = log;
         this.replica = replica;
@@ -60,9 +63,9 @@ final class Proposer {
     }
 
     /**
-     * @throws StoreException when there was no outcome in time; {@code AMBIGUOUS} when the command
-     *     may have taken effect or still take it
-     */
+ * Commits a command and returns the state machine's result.
+ * @throws StoreException if no result arrives in time; with {@code AMBIGUOUS} if the command may have been applied or may still be
+ */
     Result propose(Command command) {
         long end = System.nanoTime() + patience.toNanos();
         while (true) {
@@ -74,17 +77,14 @@ final class Proposer {
                     if (!outcome.certain()) {
                         throw new StoreException(
                                 Reason.AMBIGUOUS,
-                                "request " + id + " came too late to be told from a repetition");
+                                "request " + id + " is outside the deduplication window and may already have been applied");
                     }
                     renew(sender);
                 }
                 case Result.NotYet notYet ->
                         throw new StoreException(
                                 Reason.UNAVAILABLE,
-                                "the control cluster is at feature level "
-                                        + replica.state().level()
-                                        + ", the command belongs to level "
-                                        + notYet.needed());
+                                "the control cluster is at feature level " + replica.state().level() + ", but the command requires level " + notYet.needed());
                 case Result result -> {
                     return result;
                 }
@@ -92,7 +92,9 @@ final class Proposer {
         }
     }
 
-    /** The client of this node; opens one where there is none. */
+    /**
+ * Returns this node's session, opening one if necessary.
+ */
     private Client client(long end) {
         Client known = client;
         if (known != null) {
@@ -120,10 +122,12 @@ final class Proposer {
         if (result instanceof Result.Opened opened) {
             return new Client(opened.client(), new AtomicLong());
         }
-        throw new StoreException(Reason.UNAVAILABLE, "no client was opened, but " + result);
+        throw new StoreException(Reason.UNAVAILABLE, "cannot open a client session: unexpected result " + result);
     }
 
-    /** Drops a client that the state machine has forgotten. */
+    /**
+ * Drops the session if the state machine has evicted it, so that the next request opens a new one.
+ */
     private void renew(Client forgotten) {
         if (replica.state().knowsClient(forgotten.name())) {
             return;
@@ -170,9 +174,9 @@ final class Proposer {
                 pause(e);
             } catch (TimeoutException e) {
                 throw new StoreException(
-                        Reason.AMBIGUOUS, "the result did not arrive here in time", e);
+                        Reason.AMBIGUOUS, "timed out waiting for the command to be applied on this node", e);
             } catch (ExecutionException e) {
-                throw new IllegalStateException("a result never fails", e);
+                throw new IllegalStateException("the result future failed unexpectedly", e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new StoreException(

@@ -34,7 +34,9 @@ import java.util.function.Supplier;
  * flight, so only concurrent writes on other nodes can overshoot a limit. Thread-safe.
  */
 public final class QuotaStore implements ResourceStore {
-    /** Room for a deletion timestamp or an entry in managedFields. */
+    /**
+ * The growth allowed during deletion, for a deletion timestamp or an entry in managedFields.
+ */
     private static final int METADATA_BYTES = 1_024;
 
     private final ResourceStore store;
@@ -122,7 +124,8 @@ public final class QuotaStore implements ResourceStore {
             case Write.Delete _ -> Amount.ZERO;
             case Write.Create create -> Amount.of(create.content());
             case Write.Update update -> {
-                // Not from the state, which holds a Secret's envelope of another size.
+                // Read through the store: the state holds Secrets encrypted, which changes their
+                // size.
                 Optional<StoredObject> before = store.get(update.key(), ReadLevel.LOCAL);
                 Amount growth = Amount.growth(before, update.content());
                 yield growth.bytes() <= METADATA_BYTES

@@ -17,8 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * This node's state as the log moves it on, and the requests of this node that wait for their
- * result.
+ * The adapter between the command log and the state machine. Applies committed entries to the local state, takes and restores snapshots, and completes this node's pending requests.
  */
 final class Replica implements ReplicatedState {
     private final LocalCopy copy;
@@ -26,10 +25,9 @@ final class Replica implements ReplicatedState {
     private final Map<RequestId, CompletableFuture<Answer>> waiting = new ConcurrentHashMap<>();
 
     /**
-     * What this node knows of a request.
-     *
-     * @param applied whether this node has applied it; else the result was remembered in a snapshot
-     */
+ * The result of a pending request.
+ * @param applied true if this node applied the request; false if the result came from an installed snapshot
+ */
     record Answer(Result result, boolean applied) {}
 
     Replica(LocalCopy copy, StateSnapshots snapshots) {
@@ -37,15 +35,13 @@ final class Replica implements ReplicatedState {
         this.snapshots = snapshots;
     }
 
-    /** The newest state of this node. */
     FederationState state() {
         return copy.state();
     }
 
     /**
-     * Completes when the request has been applied here for the first time; {@link #forget} must
-     * follow.
-     */
+ * Returns a future that completes when the request is first applied locally. The caller must call {@link #forget} afterwards.
+ */
     CompletableFuture<Answer> expect(RequestId id) {
         return waiting.computeIfAbsent(id, unknown -> new CompletableFuture<>());
     }

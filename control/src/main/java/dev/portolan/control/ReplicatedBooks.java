@@ -17,7 +17,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Plans, epochs and leases: each change is one command of the log, each look a linearizable read.
+ * The implementation of the coordination ports: placement commits, fencing epochs of volumes, and leases. Each change is one command in the log, and each read is linearizable.
  */
 final class ReplicatedBooks implements PlanCommitter, EpochBook, LeaseBook {
     private final ReplicatedStore store;
@@ -75,6 +75,6 @@ final class ReplicatedBooks implements PlanCommitter, EpochBook, LeaseBook {
     }
 
     private static IllegalStateException unexpected(Result result) {
-        return new IllegalStateException("a command ended as " + result);
+        return new IllegalStateException("unexpected command result: " + result);
     }
 }

@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The control cluster's nodes: whoever is asked has the leader decide by its rules. */
+/**
+ * Membership administration for a log engine that supports online changes. Any node accepts a request and forwards it to the leader, which validates it with {@link MembershipRules}.
+ */
 final class ReplicatedCluster implements ControlCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedCluster.class);
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -31,9 +33,9 @@ final class ReplicatedCluster implements ControlCluster {
     private final Duration patience;
 
     /**
-     * @param silence after which a node is not counted on: the election timeout
-     * @param patience with a change
-     */
+ * @param silence the time without contact after which a node counts as unavailable
+ * @param patience the time allowed for one membership change
+ */
     ReplicatedCluster(Steering log, Duration silence, Duration patience) {
         this.log = log;
         this.silence = silence;
@@ -41,7 +43,9 @@ final class ReplicatedCluster implements ControlCluster {
         log.answer(question -> Answer.CODEC.encode(answer(Question.CODEC.decode(question))));
     }
 
-    /** A leader that is alone and has moved tells the cluster its new address. */
+    /**
+ * Records a changed address of this node in the membership, if it is the leader and the only node.
+ */
     void moveTo(NodeAddress own) {
         if (MembershipRules.atOwnAddress(log.status(), own).isPresent()) {
             boolean moved =
@@ -78,7 +82,9 @@ final class ReplicatedCluster implements ControlCluster {
         return carryOut(new Question.Transfer(to));
     }
 
-    /** Asks whoever leads until somebody has answered; a refusal that will pass is asked again. */
+    /**
+ * Sends a change to the leader. Retries until the timeout while there is no leader or the leader is busy.
+ */
     private Outcome carryOut(Question change) {
         long end = System.nanoTime() + patience.toNanos();
         Optional<Outcome> last = Optional.empty();
@@ -107,7 +113,9 @@ final class ReplicatedCluster implements ControlCluster {
                         "the control cluster has no leader that this node can reach"));
     }
 
-    /** After an answer was lost: whether this refusal says that the change has been made. */
+    /**
+ * Returns true if the refusal of a retry shows that an earlier attempt, whose response was lost, succeeded.
+ */
     private static boolean isDoneAlready(Question change, Outcome outcome) {
         return outcome instanceof Refused refused
                 && ((change instanceof Question.Add && refused.reason() == Refused.Reason.EXISTS)
@@ -115,12 +123,13 @@ final class ReplicatedCluster implements ControlCluster {
                                 && refused.reason() == Refused.Reason.UNKNOWN));
     }
 
-    /** Empty when there was no answer, whatever that means. */
+    /**
+ * Returns the leader's response, or empty if none arrived. The request may have taken effect in either case.
+ */
     private Optional<Answer> ask(Question question, Duration wait) {
         return log.askLeader(Question.CODEC.encode(question), wait).map(Answer.CODEC::decode);
     }
 
-    /** What this node answers as the leader. */
     private Answer answer(Question question) {
         Status status = log.status();
         if (status.role() != Status.Role.LEADER) {
@@ -140,7 +149,8 @@ final class ReplicatedCluster implements ControlCluster {
                 now -> MembershipRules.remove(now, remove.node(), remove.force(), silence);
         if (status.self().value().equals(remove.node().value())
                 && rule.apply(status) instanceof Ruling.Granted<Members>) {
-            // Whoever leads next removes this node.
+            // A leader does not remove itself. It transfers leadership, and the retry reaches its
+            // successor.
             Answer handedOver = transfer(status, Optional.empty());
             return handedOver instanceof Answer.Became became && became.outcome() instanceof Done
                     ? new Answer.NotLeading()
@@ -182,7 +192,9 @@ final class ReplicatedCluster implements ControlCluster {
         };
     }
 
-    /** Whether the other node has been seen to lead. */
+    /**
+ * Transfers leadership, and returns true if the successor leads within two election timeouts.
+ */
     private boolean handOver(NodeName next) {
         long end = System.nanoTime() + silence.multipliedBy(2).toNanos();
         if (!log.handOver(next)) {
@@ -190,7 +202,7 @@ final class ReplicatedCluster implements ControlCluster {
         }
         while (System.nanoTime() < end) {
             if (log.status().leader().equals(Optional.of(next))) {
-                LOG.info("leader={} cause=\"handed over\"", next);
+                LOG.info("leader={} cause=\"leadership transferred\"", next);
                 return true;
             }
             pause();
@@ -203,11 +215,13 @@ final class ReplicatedCluster implements ControlCluster {
             Thread.sleep(PAUSE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(Reason.AMBIGUOUS, "interrupted during a change of nodes", e);
+            throw new StoreException(Reason.AMBIGUOUS, "interrupted during a membership change", e);
         }
     }
 
-    /** Carries a refusal out of the leader's own thread. */
+    /**
+ * Passes a refusal from the Raft thread to the caller.
+ */
     private static final class DeniedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

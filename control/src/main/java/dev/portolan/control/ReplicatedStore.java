@@ -10,15 +10,14 @@ import dev.portolan.model.resource.StoreException.Reason;
 
 import java.time.Duration;
 
-/** The objects of the control cluster, read from this node's copy and written through the log. */
+/**
+ * The object store of the control cluster. Reads come from the local state; writes go through the replicated log.
+ */
 final class ReplicatedStore extends VersionedStore {
     private final CommandLog log;
     private final Proposer proposer;
     private final Duration patience;
 
-    /**
-     * @param patience of reads
-     */
     ReplicatedStore(CommandLog log, LocalCopy copy, Proposer proposer, Duration patience) {
         super(copy, patience);
         this.log = log;
@@ -36,7 +35,9 @@ final class ReplicatedStore extends VersionedStore {
         log.readIndex(patience);
     }
 
-    /** What a new node does not know may well exist: an empty list would be a lie. */
+    /**
+ * Rejects local reads on a node that has applied nothing yet, because an empty list would wrongly suggest that no objects exist.
+ */
     @Override
     void requireState() {
         if (!revision().isAfter(Revision.ZERO)) {

@@ -8,14 +8,13 @@ import dev.portolan.model.control.NodeName;
 import java.util.Optional;
 
 /**
- * The control cluster of a log whose nodes are settled by the settings: it can only be looked at.
+ * A read-only view of the control nodes, for a log engine whose membership is fixed by configuration. Refuses all changes.
  */
 record SettledCluster(ControlOptions options, Leadership leadership) implements ControlCluster {
     private static final Refused REFUSED =
             new Refused(
                     Refused.Reason.UNSAFE,
-                    "the nodes of this control cluster are those of control.peers, and cannot"
-                            + " change while it runs");
+                    "this log engine does not support membership changes: the nodes are fixed by control.peers");
 
     @Override
     public View nodes() {

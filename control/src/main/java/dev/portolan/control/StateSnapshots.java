@@ -5,20 +5,29 @@ import dev.portolan.control.log.Others;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.control.state.SnapshotCodec;
 
-/** Where a replica's snapshots are: in the log's own, as bytes, or beside it, in files. */
+/**
+ * Storage for snapshots of the state machine: either inline in the Raft snapshot, or in separate files that the Raft snapshot refers to.
+ */
 interface StateSnapshots extends AutoCloseable {
     /**
-     * @param index the last entry that is in the state
-     */
+ * A state read from a snapshot.
+ * @param index the last log entry included in the state
+ */
     record Restored(LogIndex index, FederationState state) {}
 
-    /** Takes a snapshot, without waiting for a disk; the bytes are for {@link #restore}. */
+    /**
+ * Starts a snapshot without waiting for the disk. Returns the data that the log stores and later passes to {@link #restore}.
+ */
     byte[] take(LogIndex index, FederationState state);
 
-    /** Returns when what was taken last is on disk. */
+    /**
+ * Waits until the latest snapshot is on disk.
+ */
     void awaitTaken();
 
-    /** The state that bytes of {@link #take}, of any node, stand for, or a later one. */
+    /**
+ * Loads the state for data that {@link #take} returned on any node. May return a later state.
+ */
     Restored restore(LogIndex index, byte[] taken);
 
     void meet(Others others);
@@ -28,7 +37,9 @@ interface StateSnapshots extends AutoCloseable {
     @Override
     void close();
 
-    /** The state itself is in the bytes. */
+    /**
+ * Returns a store that encodes the whole state into the Raft snapshot.
+ */
     static StateSnapshots inline() {
         return new StateSnapshots() {
             @Override
@@ -49,7 +60,7 @@ interface StateSnapshots extends AutoCloseable {
 
             @Override
             public byte[] answer(byte[] question) {
-                throw new UnsupportedOperationException("there are no files to give");
+                throw new UnsupportedOperationException("inline snapshots have no files to serve");
             }
 
             @Override

@@ -22,8 +22,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A control node that does not run: what its directory ({@link ControlOptions#dataDir}) still
- * holds, when the others are lost.
+ * Builds a backup from the data directory ({@link ControlOptions#dataDir}) of a stopped control node. Used for disaster recovery after a majority of the nodes is lost.
  */
 public final class StoppedNode {
     private static final Logger LOG = LoggerFactory.getLogger(StoppedNode.class);
@@ -31,21 +30,20 @@ public final class StoppedNode {
     private StoppedNode() {}
 
     /**
-     * What one node still has.
-     *
-     * @param damage where its log ends and why, if it may have been longer
-     */
+ * The data recovered from one node.
+ * @param damage the position and cause of the corruption that cut the log short, if any
+ */
     public record Left(Backup backup, Optional<String> damage) {}
 
-    /** Where its log goes on from. */
+    /**
+ * The snapshot from which log replay starts.
+ */
     private record Start(Position covered, StateSnapshots.Restored state) {}
 
     /**
-     * Reads what a node has on disk: its newest snapshot that is whole, and the entries of its log
-     * behind it, up to the end or the first damage. They stay as they are.
-     *
-     * @throws BackupException when there is no such node, when it runs, or when too little is left
-     */
+ * Loads the node's newest intact snapshot and replays the log after it, up to its end or the first corrupt entry. Leaves the snapshot and the log unchanged.
+ * @throws BackupException if the directory holds no node, the node is running, or too little data is intact
+ */
     public static Left read(Path directory) {
         try (Remains remains = Remains.open(directory)) {
             Start start = start(directory, remains);
@@ -62,7 +60,7 @@ public final class StoppedNode {
                             replay.state().size());
             return new Left(new Backup(label, replay.state()), remains.damage());
         } catch (IOException | IllegalStateException | SnapshotException | FormatException e) {
-            throw new BackupException(directory + " gives no backup: " + e.getMessage(), e);
+            throw new BackupException("cannot create a backup from " + directory + ": " + e.getMessage(), e);
         }
     }
 

@@ -37,9 +37,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * Events as core/v1 objects of the store. They wait in a bounded queue and are written by one
- * thread in batches; repeats raise the count of one object. At most {@value #QUOTA} are kept, the
- * oldest of the fullest namespace go first.
+ * An event sink that writes core/v1 Events to the store. Events wait in a bounded queue, and one thread writes them in batches. A repeated event increments the count of the existing object.
+ * 
+ * <p>At most {@value #QUOTA} events are kept; the oldest events of the namespace with the most are evicted first.
  */
 final class StoredEvents implements EventSink, AutoCloseable {
     static final int QUOTA = 2_000;
@@ -53,7 +53,9 @@ final class StoredEvents implements EventSink, AutoCloseable {
 
     private static final String COMPONENT = "portolan";
 
-    /** What makes two events one with a count. */
+    /**
+ * The identity under which repeated events are aggregated; {@code about} is the involved object. The Event's name contains a hash of {@code toString()}, so renaming this record or its components changes stored names.
+ */
     private record Subject(
             ResourceKey about, String uid, Severity severity, String reason, String message) {
         ResourceKey key() {
@@ -137,18 +139,22 @@ final class StoredEvents implements EventSink, AutoCloseable {
         }
     }
 
-    /** After somebody else has written one of many, so that it does not hold up the others. */
+    /**
+ * Writes one event after its batch had a conflict, so that a contended event does not block the others.
+ */
     private void writeAlone(Subject subject, List<Occurrence> occurrences) {
         try {
             if (!isWritten(Map.of(subject, occurrences))) {
-                warn(subject, "somebody else writes it");
+                warn(subject, "conflict with a concurrent write");
             }
         } catch (RuntimeException e) {
             warn(subject, String.valueOf(e.getMessage()));
         }
     }
 
-    /** Writes all in one transaction; false where one of them is not as it was a moment before. */
+    /**
+ * Writes the events in one transaction. Returns false on a conflict with a concurrent write.
+ */
     private boolean isWritten(Map<Subject, List<Occurrence>> bySubject) {
         Map<ResourceKey, Write> writes = new LinkedHashMap<>();
         bySubject.forEach((subject, occurrences) -> {
@@ -178,8 +184,8 @@ final class StoredEvents implements EventSink, AutoCloseable {
     }
 
     /**
-     * Makes room for new events by deleting the oldest ones of the namespaces that have the most.
-     */
+ * Returns the deletes that keep the number of events within the limit, oldest first from the namespaces that have the most.
+ */
     private List<Write> beyondQuota(Map<ResourceKey, Write> writes) {
         List<StoredObject> all =
                 store.list(ResourceType.EVENTS, Namespace.NONE, ReadLevel.LOCAL).items();

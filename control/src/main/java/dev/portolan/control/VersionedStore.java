@@ -23,30 +23,34 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Objects read and watched in a local copy of the state. How a command gets into that copy, and
- * what makes the copy the newest there is, is for the kinds of store.
+ * The base of stores that serve reads and watches from a {@link LocalCopy}. Subclasses define how commands reach the state machine and how reads become linearizable.
  */
 abstract sealed class VersionedStore implements ResourceStore permits MemoryStore, ReplicatedStore {
     private final LocalCopy copy;
     private final Duration patience;
 
     /**
-     * @param patience of reads at a revision that is not reached yet
-     */
+ * @param patience the time a read may wait for a revision that is not yet applied locally
+ */
     VersionedStore(LocalCopy copy, Duration patience) {
         this.copy = copy;
         this.patience = patience;
     }
 
-    /** Carries a command out and returns when the copy shows what it did. */
+    /**
+ * Executes a command and returns once its effect is visible in the local state.
+ */
     abstract Result carryOut(Command command);
 
-    /** Returns when the copy has everything that anybody was acknowledged before the call. */
+    /**
+ * Waits until the local state includes every write acknowledged on any node before this call.
+ */
     abstract void confirm();
 
     /**
-     * @throws StoreException while the copy is not one of anything yet
-     */
+ * Checks that local reads can be served.
+ * @throws StoreException if this node has not received any state yet
+ */
     abstract void requireState();
 
     @Override
@@ -80,7 +84,7 @@ abstract sealed class VersionedStore implements ResourceStore permits MemoryStor
     public final WriteOutcome write(List<Write> transaction) {
         return switch (carryOut(new Command.Transact(transaction))) {
             case Result.Wrote wrote -> wrote.outcome();
-            case Result other -> throw new IllegalStateException("a transaction ended as " + other);
+            case Result other -> throw new IllegalStateException("unexpected transaction result: " + other);
         };
     }
 
@@ -90,7 +94,9 @@ abstract sealed class VersionedStore implements ResourceStore permits MemoryStor
         return copy.watch(types, namespace, from, listener);
     }
 
-    /** The state at a level of freshness. */
+    /**
+ * Returns a state that is as fresh as the read level requires, waiting if necessary.
+ */
     final FederationState at(ReadLevel level) {
         switch (level) {
             case ReadLevel.Local local -> requireState();
@@ -104,7 +110,7 @@ abstract sealed class VersionedStore implements ResourceStore permits MemoryStor
         if (!copy.awaitRevision(revision, patience)) {
             throw new StoreException(
                     Reason.UNAVAILABLE,
-                    "revision " + revision + " is not reached here: this node is at " + revision());
+                    "timed out waiting for revision " + revision + ": this node is at " + revision());
         }
     }
 }

@@ -1,6 +1,5 @@
 /**
- * The replicated state of the federation: an ordered log of commands, the state machine that
- * applies them, watches over its history, backup, and the loop by which the leader places work.
+ * The replicated store of the control cluster. {@link dev.portolan.control.ControlNode} connects the command log, the state machine that applies it, watches, snapshots and backups.
  */
 @NullMarked
 package dev.portolan.control;

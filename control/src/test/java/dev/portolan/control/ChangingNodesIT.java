@@ -39,7 +39,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Real nodes come and go while the cluster runs. */
+/**
+ * Tests adding and removing real nodes while the control cluster runs.
+ */
 class ChangingNodesIT {
     private static final TestAuthority AUTHORITY = new TestAuthority("CN=changing nodes");
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -76,7 +78,7 @@ class ChangingNodesIT {
                 .isEqualTo(new Done(new NodeName("one")));
         Awaitility.await().atMost(PATIENCE).until(() -> fatal.containsKey("one"));
         assertThat(fatal.get("one")).contains("was removed from the control cluster");
-        // three leads: it hands over before it goes
+        // Node three is the leader, so it transfers leadership before it is removed.
         assertThat(running.get("two").cluster().remove(new NodeName("three"), false))
                 .isEqualTo(new Done(new NodeName("three")));
 
@@ -129,7 +131,7 @@ class ChangingNodesIT {
                 peers.get("one"),
                 new Random(1));
 
-        // Like the others, it is set to join; that means nothing to a node with data.
+        // A node that already has data ignores the join setting.
         ControlNode first = start("one", true);
         first.awaitReady(PATIENCE);
         join("two", first);

@@ -36,9 +36,7 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Three nodes on one log: commands decided on nodes that lag, requests that come twice and late,
- * leases, plans, and watchers of all nodes, while nodes are held back, restored from each other and
- * elected. The node that is never disturbed is the history that everything is compared with.
+ * A seeded simulation of three replicas of one log, with commands based on stale state, duplicate and late requests, leases, plans and watches. Replicas are paused, restored from snapshots and elected at random. The first replica is never paused and provides the reference history.
  */
 class ControlSimulationTest {
     private static final int NODES = 3;
@@ -129,7 +127,9 @@ class ControlSimulationTest {
         return state().resultOf(id).orElseThrow();
     }
 
-    /** Against what everybody was told before: nobody has what another one still holds. */
+    /**
+ * Acquires or releases a random lease, and checks that an unexpired lease never passes to another holder.
+ */
     private void lease(Random random) {
         String name = LEASES.get(random.nextInt(LEASES.size()));
         String holder = "holder-" + random.nextInt(3);

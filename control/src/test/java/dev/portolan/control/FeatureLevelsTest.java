@@ -30,7 +30,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Nodes of two versions in one control cluster; the older one ends at what it does not know. */
+/**
+ * Tests rolling upgrades in a cluster of mixed versions. A node fails if it receives a command that its version does not support.
+ */
 class FeatureLevelsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final FeatureLevel NEW = FeatureLevel.NEWEST;
@@ -130,7 +132,9 @@ class FeatureLevelsTest {
             start();
         }
 
-        /** The same node with its state, started again in another version. */
+        /**
+ * Simulates a restart with a newer version, keeping the state.
+ */
         Node inANewerVersion(FeatureLevel newer) {
             version = newer;
             start();
@@ -170,7 +174,7 @@ class FeatureLevelsTest {
         @Override
         public void apply(LogIndex index, Term term, byte[] command) {
             assertThat(version.includes(CommandCodec.decode(command).command().needs()))
-                    .as("%s of version %s meets a command that it knows", name, version)
+                    .as("%s at version %s receives only commands that it supports", name, version)
                     .isTrue();
             replica.apply(index, term, command);
         }

@@ -27,7 +27,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One node whose log loses answers and keeps entries back. */
+/**
+ * Tests retries and deduplication against a log that drops responses and delays entries.
+ */
 class ProposerTest {
     private final LocalCopy copy = new LocalCopy(FederationState.empty());
     private final Replica replica = new Replica(copy, StateSnapshots.inline());
@@ -114,7 +116,9 @@ class ProposerTest {
                                 Document.parse("{}"))));
     }
 
-    /** Applies at once what it does not keep back. */
+    /**
+ * A log that applies commands synchronously, and can delay them or drop their responses.
+ */
     private final class FlakyLog implements CommandLog {
         private final List<byte[]> appended = new ArrayList<>();
         private final List<byte[]> kept = new ArrayList<>();
@@ -145,7 +149,7 @@ class ProposerTest {
             if (keeping > 0) {
                 keeping--;
                 kept.add(command);
-                throw new StoreException(Reason.AMBIGUOUS, "kept back");
+                throw new StoreException(Reason.AMBIGUOUS, "proposal delayed");
             }
             Runnable first = next;
             next = () -> {};
@@ -153,7 +157,7 @@ class ProposerTest {
             apply(command);
             if (lost > 0) {
                 lost--;
-                throw new StoreException(Reason.AMBIGUOUS, "the answer was lost");
+                throw new StoreException(Reason.AMBIGUOUS, "response dropped");
             }
             return applied();
         }
@@ -174,7 +178,7 @@ class ProposerTest {
 
         @Override
         public Leadership leadership() {
-            throw new UnsupportedOperationException("nobody leads here");
+            throw new UnsupportedOperationException("the fake log has no leadership");
         }
 
         @Override

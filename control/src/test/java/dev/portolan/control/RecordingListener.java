@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Keeps what a watch tells it. */
+/**
+ * A watch listener that records its events and the reason the watch closed.
+ */
 final class RecordingListener implements WatchListener {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private final List<WatchEvent> events = new CopyOnWriteArrayList<>();

@@ -42,7 +42,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** A control cluster that begins with a backup, or with what one node has left. */
+/**
+ * Tests restoring a control cluster from a backup, and creating a backup from a stopped node's files.
+ */
 @Timeout(120)
 class RestoredClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -60,7 +62,7 @@ class RestoredClusterIT {
         try (ControlNode node = start(folder.resolve("old"))) {
             fill(node);
             BackupFile.write(file, node.backups()::write);
-            // Lost with the old cluster, but not for everybody who has seen it.
+            // This write is not in the backup, but clients may have seen its revision.
             node.store().write(List.of(Write.create(key("late"), number(1))));
             old = node.store().get(key("c0"), ReadLevel.LINEARIZABLE).orElseThrow();
             term = node.leadership().leading().orElseThrow();
@@ -173,8 +175,8 @@ class RestoredClusterIT {
         LogIndex majority = labels.get(1).index();
         assertThat(labels)
                 .allSatisfy(label -> assertThat(label.confirmed()).isLessThanOrEqualTo(majority));
-        assertThat(labels.getLast().unconfirmed()).as("all but the last write").isBetween(1L, 3L);
-        assertThat(labels.getFirst().objects()).as("the one that was stopped").isLessThan(40);
+        assertThat(labels.getLast().unconfirmed()).as("entries not known to be committed").isBetween(1L, 3L);
+        assertThat(labels.getFirst().objects()).as("objects on the node that was stopped early").isLessThan(40);
         assertThat(labels.getLast().objects()).isEqualTo(40);
     }
 
@@ -193,7 +195,7 @@ class RestoredClusterIT {
         assertThatThrownBy(() -> restore(file, folder.resolve("old")))
                 .isInstanceOf(BackupException.class)
                 .hasMessageContaining("old is not empty")
-                .hasMessageContaining("move this folder away");
+                .hasMessageContaining("move this directory away");
         assertThatThrownBy(() -> StoppedNode.read(folder.resolve("none")))
                 .hasMessageContaining("has no journal of a control node in it");
         assertThat(folder.resolve("none")).doesNotExist();
@@ -224,7 +226,7 @@ class RestoredClusterIT {
                 return i;
             }
         }
-        throw new AssertionError("not there");
+        throw new AssertionError("byte pattern not found");
     }
 
     private static void restore(Path file, Path directory) {

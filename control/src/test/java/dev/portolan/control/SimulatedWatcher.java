@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** One watch of a node, from a revision to its end; knows what it should have been told. */
+/**
+ * A watcher in {@link ControlSimulationTest} that records its events and compares them with the reference history.
+ */
 final class SimulatedWatcher implements WatchListener {
     private final List<ResourceType> types;
     private final Namespace namespace;
@@ -48,9 +50,8 @@ final class SimulatedWatcher implements WatchListener {
     }
 
     /**
-     * Everything that happened after its beginning, in order and once; less only where it was told
-     * that it had fallen behind.
-     */
+ * Asserts that every matching event after the start revision arrived exactly once and in order. Only an expired watch may stop early.
+ */
     void check(List<WatchEvent> history) throws InterruptedException {
         List<WatchEvent> expected = history.stream().filter(this::matches).toList();
         List<WatchEvent> seen = await(expected.size());

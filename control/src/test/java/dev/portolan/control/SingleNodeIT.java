@@ -31,7 +31,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** One node with its log on disk, against the contract of stores and through restarts. */
+/**
+ * Runs the store contract against a single node with its log on disk, and tests restarts.
+ */
 class SingleNodeIT extends StoreContract {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final InstantSource CLOCK =

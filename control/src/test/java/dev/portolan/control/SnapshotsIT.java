@@ -30,7 +30,9 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** Snapshots of real nodes, whose logs drop what the snapshots cover. */
+/**
+ * Tests snapshots and log compaction on real nodes.
+ */
 class SnapshotsIT {
     private static final TestAuthority AUTHORITY = new TestAuthority("CN=snapshots");
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -65,7 +67,7 @@ class SnapshotsIT {
             flipABit(snapshots(ONE).getLast());
             assertThatThrownBy(() -> cluster.start(ONE))
                     .hasMessageContaining("is damaged in chunk 2 of")
-                    .hasMessageContaining("Remove the node from the control cluster");
+                    .hasMessageContaining("remove this node from the control cluster");
         }
     }
 
@@ -119,7 +121,9 @@ class SnapshotsIT {
         }
     }
 
-    /** Returns when the first file of the log is gone: two snapshots have to cover it. */
+    /**
+ * Compacts until the first journal file is deleted, which takes two snapshots that cover it.
+ */
     private void compact(ControlNode node) {
         Path first = journal(node.options().nodeId()).getFirst();
         Awaitility.await()

@@ -24,13 +24,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What every {@link ResourceStore} of this module does; its history keeps {@link #HISTORY} changes.
+ * Contract tests for the {@link ResourceStore} implementations of this module. The store under test must retain {@link #HISTORY} changes.
  */
 abstract class StoreContract {
     static final int HISTORY = 50;
     private static final Namespace SHOP = Namespace.of("shop");
 
-    /** A store that may hold objects of other tests in other namespaces. */
+    /**
+ * Returns the store under test, which may still hold objects from other tests.
+ */
     abstract ResourceStore store();
 
     @Test

@@ -21,7 +21,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Events in a store in memory. */
+/**
+ * Tests aggregation and eviction of events against an in-memory store.
+ */
 final class StoredEventsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

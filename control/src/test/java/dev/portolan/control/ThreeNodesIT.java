@@ -34,8 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Three nodes in one process, against the contract of stores (written at a follower) and through
- * the loss of a leader.
+ * Runs the store contract against a follower of a three-node cluster, and tests leader failover.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ThreeNodesIT extends StoreContract {

@@ -1,6 +1,8 @@
 package dev.portolan.control;
 
-/** The other engine keeps the same promises. */
+/**
+ * Runs the tests of {@link ThreeNodesIT} on the Atomix engine.
+ */
 class ThreeNodesOnAtomixIT extends ThreeNodesIT {
     @Override
     Engine engine() {

@@ -15,17 +15,16 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The static bearer tokens of a daemon: those of the settings, or else an administrator's token in
- * {@code admin.token} in the data directory, which is created if it is missing.
- *
- * @param admin the administrator's token, if the settings name none
+ * The static bearer tokens that a control node accepts. They come from {@code api.tokens}. If that setting is empty, the node uses one administrator token, which it creates as {@code admin.token} in the data directory.
+ * @param admin the administrator token; empty if {@code api.tokens} is set
  */
 public record AccessTokens(BearerTokens tokens, Optional<String> admin) {
     private static final int TOKEN_BYTES = 32;
 
     /**
-     * @throws IOException naming the file that cannot be read or written
-     */
+ * Reads the token files, and creates {@code admin.token} if it is needed and missing.
+ * @throws IOException if a token file cannot be read or written
+ */
     public static AccessTokens read(PortolanConfig config, RandomGenerator random)
             throws IOException {
         Map<String, Identity> known = new HashMap<>();

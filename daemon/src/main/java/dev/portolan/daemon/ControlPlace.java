@@ -9,10 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Where the settings put a node of the control cluster.
- *
- * @param peers all nodes that they name; this one alone where they name none
- * @param directory with its log, inside of {@code node.dataDir}
+ * A control node's name, Raft peers and Raft directory, derived from the settings.
+ * @param peers all configured nodes; only this node if {@code control.peers} is empty
+ * @param directory the subdirectory of {@code node.dataDir} that holds the Raft log
  */
 public record ControlPlace(NodeName self, List<NodeAddress> peers, Path directory) {
     public ControlPlace {
@@ -30,12 +29,16 @@ public record ControlPlace(NodeName self, List<NodeAddress> peers, Path director
                 inside(config.node().dataDir()));
     }
 
-    /** The node's part of its data directory. */
+    /**
+ * Returns the subdirectory of a data directory that holds the Raft log.
+ */
     public static Path inside(Path dataDir) {
         return dataDir.resolve("raft");
     }
 
-    /** This node, where the others reach it. */
+    /**
+ * Returns the address at which the peers reach this node.
+ */
     public NodeAddress own() {
         return peers.stream().filter(peer -> peer.node().equals(self)).findFirst().orElseThrow();
     }

@@ -29,8 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * What a node does for the federation while it leads: placing, members, volumes. It begins once the
- * control cluster has a leader, on a thread of its own.
+ * The control loops that act while this node is the leader: scheduling, DNS name status, rebalancing, member clusters and volume replication. A background thread starts them once the control cluster has a leader.
  */
 final class FederationLoops implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FederationLoops.class);
@@ -67,12 +66,11 @@ final class FederationLoops implements AutoCloseable {
     }
 
     /**
-     * Returns at once.
-     *
-     * @param events gets what the loops do
-     * @param patience with a control cluster that nobody leads
-     * @param persists whether it is waited for again after that; else {@link #awaitBegun} fails
-     */
+ * Starts the background thread and returns immediately.
+ * @param events receives the Kubernetes events of the loops
+ * @param patience the time to wait for a leader in one attempt
+ * @param persists true to keep waiting after a timeout; if false, {@link #awaitBegun} fails
+ */
     static FederationLoops start(
             ControlNode control,
             EventSink events,
@@ -88,8 +86,9 @@ final class FederationLoops implements AutoCloseable {
     }
 
     /**
-     * @throws StoreException when no leader was reached in time
-     */
+ * Blocks until all loops have started.
+ * @throws StoreException if no leader was reached in time
+ */
     void awaitBegun() {
         try {
             begun.join();
@@ -98,7 +97,9 @@ final class FederationLoops implements AutoCloseable {
         }
     }
 
-    /** The tunnels of members in pull mode; empty unless this node leads. */
+    /**
+ * Returns the tunnels of members in pull mode; empty unless this node is the leader.
+ */
     Optional<AgentTunnels> tunnels() {
         return tunnels.filter(_ -> control.leadership().leading().isPresent());
     }
@@ -114,7 +115,7 @@ final class FederationLoops implements AutoCloseable {
     private void run() {
         try {
             FederationUid federation = meetFederation();
-            if (!persists) { // a new node has only now received the state
+            if (!persists) { // a new node has only just received the state
                 control.requireSecretKeys();
             }
             placing.start();
@@ -161,6 +162,9 @@ final class FederationLoops implements AutoCloseable {
         }
     }
 
+/**
+ * Waits for a leader, creates the system namespaces and default roles, and returns the federation's UID.
+ */
     private FederationUid meetFederation() throws InterruptedException {
         while (true) {
             try {
@@ -175,7 +179,7 @@ final class FederationLoops implements AutoCloseable {
                     throw e;
                 }
                 LOG.warn(
-                        "event=awaiting-leader node={} serves=\"its own copy\" cause=\"{}\"",
+                        "event=awaiting-leader node={} serves=\"local state\" cause=\"{}\"",
                         control.options().nodeId(),
                         e.getMessage());
             }
@@ -183,7 +187,9 @@ final class FederationLoops implements AutoCloseable {
         }
     }
 
-    /** The UID of {@code portolan-system} stands for the federation. */
+    /**
+ * Returns the federation's identity, which is the UID of the namespace {@code portolan-system}.
+ */
     private static FederationUid federationUid(ResourceStore store) {
         return store.get(
                         ResourceKey.of(ResourceType.NAMESPACES, Namespace.SYSTEM.name()),

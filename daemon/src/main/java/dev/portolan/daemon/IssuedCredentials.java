@@ -13,8 +13,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * A node's certificate from the federation's own authority, whose key this node has. It is issued
- * anew every day, and its key never leaves the memory. Thread-safe.
+ * The TLS credentials that a node presents to its Raft peers. The node issues them itself with the federation's certificate authority and renews them daily. The private key is never written to disk. Thread-safe.
  */
 public final class IssuedCredentials implements CredentialSource {
     private static final Duration USED_FOR = Duration.ofDays(1);
@@ -27,9 +26,10 @@ public final class IssuedCredentials implements CredentialSource {
     private Instant since = Instant.EPOCH;
 
     /**
-     * @param authority the one of all nodes
-     * @param identity of this node
-     */
+ * Creates a source that issues the first certificate on demand.
+ * @param authority the certificate authority that all control nodes share
+ * @param identity this node's identity
+ */
     public IssuedCredentials(
             CertificateAuthority authority, PeerIdentity identity, InstantSource clock) {
         this.authority = authority;

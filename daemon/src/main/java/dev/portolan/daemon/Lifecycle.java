@@ -13,8 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * What has been started, closed in the reverse order; one part that does not close keeps no other
- * open.
+ * A stack of started components, closed in reverse order. If one fails to close, the failure is logged and the rest are still closed. Thread-safe.
  */
 public final class Lifecycle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
@@ -25,9 +24,8 @@ public final class Lifecycle implements AutoCloseable {
     private record Part(String name, AutoCloseable part) {}
 
     /**
-     * Hands {@code part} over, and returns it. Where everything is closed already, it is closed at
-     * once.
-     */
+ * Takes ownership of a component and returns it. If this lifecycle is already closed, the component is closed immediately.
+ */
     public <T extends AutoCloseable> T add(String name, T part) {
         synchronized (parts) {
             if (!closed) {
@@ -39,7 +37,9 @@ public final class Lifecycle implements AutoCloseable {
         return part;
     }
 
-    /** A Vert.x that ends with the other parts. */
+    /**
+ * Creates a Vert.x instance that is closed with the other components.
+ */
     public Vertx addVertx() {
         LaterVertx vertx = new LaterVertx();
         Vertx made = vertx.get();
@@ -47,7 +47,9 @@ public final class Lifecycle implements AutoCloseable {
         return made;
     }
 
-    /** The same, made when somebody first asks for it. */
+    /**
+ * Returns a supplier that creates a Vert.x instance on first use. The instance is closed with the other components.
+ */
     public Supplier<Vertx> addVertxForLater() {
         return add("vertx", new LaterVertx());
     }
@@ -72,10 +74,9 @@ public final class Lifecycle implements AutoCloseable {
     }
 
     /**
-     * Closes all parts when the process is told to end.
-     *
-     * @return opens when that is done
-     */
+ * Registers a JVM shutdown hook that closes all components.
+ * @return a latch that is released once they are closed
+ */
     public CountDownLatch closeWithProcess() {
         CountDownLatch ended = new CountDownLatch(1);
         Runtime.getRuntime()
@@ -89,7 +90,9 @@ public final class Lifecycle implements AutoCloseable {
         return ended;
     }
 
-    /** Closes all parts; later calls do nothing. */
+    /**
+ * Closes all components. Idempotent.
+ */
     @Override
     public void close() {
         while (true) {

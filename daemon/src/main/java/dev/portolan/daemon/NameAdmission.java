@@ -16,9 +16,13 @@ import dev.portolan.model.resource.ResourceStore;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Refuses a GlobalName or DNSEndpoint that the name servers would not serve in full. */
+/**
+ * An admission check that rejects a GlobalName or DNSEndpoint unless the DNS servers would serve all its records.
+ */
 record NameAdmission(NameReview names) implements Admission {
-    /** Returns all admissions of a control node, in the order in which they run. */
+    /**
+ * Returns all admission checks of a control node, in execution order.
+ */
     static List<Admission> afterBuiltIns(KindRegistry kinds, ResourceStore store) {
         List<Admission> all = new ArrayList<>(BuiltInAdmissions.inOrder(kinds));
         all.add(new NameAdmission(new NameReview(store)));
@@ -29,7 +33,8 @@ record NameAdmission(NameReview names) implements Admission {
     @Override
     public Admission.Review review(Admission.Input input) {
         Document object = input.object();
-        // An object that has lost its names can still drop a finalizer or change a label.
+        // Skip an unchanged spec: an object that no longer owns its DNS names must still be able to
+        // drop a finalizer or change a label.
         if (!GlobalNamesBuilder.CLAIM_TYPES.contains(input.kind().type())
                 || input.old()
                         .filter(old -> old.at("spec").equals(object.at("spec")))
@@ -42,7 +47,7 @@ record NameAdmission(NameReview names) implements Admission {
                     names.review(key, object).stream().map(NameAdmission::cause).toList(),
                     List.of());
         } catch (DocumentException e) {
-            return Admission.Review.CLEAN; // A built-in admission refuses it and names the field.
+            return Admission.Review.CLEAN; // A built-in check reports the malformed field.
         }
     }
 

@@ -23,12 +23,9 @@ public final class NodeKeys {
     }
 
     /**
-     * Creates the default key file if the node has neither a certificate authority nor a state. The
-     * two then reach other nodes together; a node that created a key later would not share it with
-     * the others.
-     *
-     * @throws EncryptionException if {@code encryption.keyFile} names a file that does not exist
-     */
+ * Creates the default key file if the node has neither a certificate authority nor stored state. The operator then copies the key to other nodes along with the certificate authority; a key created later would exist on this node only.
+ * @throws EncryptionException if {@code encryption.keyFile} names a file that does not exist
+ */
     public static void createForNewCluster(PortolanConfig config) {
         Path file = file(config);
         if (Files.exists(file)) {

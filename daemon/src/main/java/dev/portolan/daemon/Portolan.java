@@ -35,12 +35,11 @@ import picocli.CommandLine.ScopeType;
 import java.util.List;
 
 /**
- * The command line: {@code portolan}, and {@code kubectl portolan} where it is on the path under
- * that name.
+ * The main class of the {@code portolan} command. It also runs as {@code kubectl portolan} when installed as a kubectl plugin.
  */
 @Command(
         name = "portolan",
-        description = "Places work, volumes and names across Kubernetes clusters.",
+        description = "Schedules workloads, replicates volumes and serves DNS across Kubernetes clusters.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         version = "portolan 0.1.0")
@@ -70,11 +69,10 @@ public final class Portolan {
     private Portolan() {}
 
     public static void main(String[] arguments) {
-        // For Groovy, which nobody has here, every library would be opened before the first word is
-        // read.
+        // Otherwise picocli opens every jar on the class path at startup to look for Groovy.
         System.setProperty("picocli.disable.closures", "true");
         if (isResolver(arguments)) {
-            // Beside the reading of the command line, on another processor.
+            // Prepare UDP socket support in parallel with argument parsing.
             Thread.ofPlatform().daemon().name("sockets").start(UdpSocket::prepare);
         }
         System.exit(commandLine(wanted(arguments)).execute(arguments));
@@ -92,15 +90,16 @@ public final class Portolan {
         return arguments.length > 0 && arguments[0].equals("dns");
     }
 
-    /** The command line with errors of the client told in one line. */
+    /**
+ * Returns the command line with all subcommands. It prints expected failures without a stack trace and exits with 1.
+ */
     public static CommandLine commandLine() {
         return commandLine(COMMANDS);
     }
 
     /**
-     * The resolver alone where it is asked for: to read the options of all commands takes as long
-     * as to start it.
-     */
+ * Returns the subcommands to register. {@code portolan dns} loads only itself, because introspecting all commands takes as long as starting the resolver.
+ */
     private static List<Class<?>> wanted(String[] arguments) {
         return isResolver(arguments) ? List.of(DnsCommand.class) : COMMANDS;
     }

@@ -63,18 +63,21 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One daemon: a node of the control cluster with everything that it does. Starting it wires the
- * modules together; nothing else knows them all. {@link #close} ends every part.
+ * A running control node: the replicated store, the leader's loops, the DNS server, the Kubernetes API and the gRPC API. This is the composition root that wires all modules together. {@link #close} stops the components in reverse order.
  */
 public final class PortolanNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortolanNode.class);
 
-    /** The name that nodes give their control cluster, in their certificates too. */
+    /**
+ * The name of the control cluster, which also appears in the nodes' certificates.
+ */
     private static final String CONTROL_CLUSTER = "portolan";
 
     private static final Duration READY_DEADLINE = Duration.ofSeconds(60);
 
-    /** A node that joins waits for a person to add it, and then for the whole state. */
+    /**
+ * The time for an operator to add a joining node, and for that node to receive the state.
+ */
     private static final Duration JOIN_DEADLINE = Duration.ofMinutes(15);
 
     private final Lifecycle lifecycle;
@@ -99,12 +102,18 @@ public final class PortolanNode implements AutoCloseable {
         this.dns = dns;
     }
 
-    /** How closely members and their volumes are watched. */
+    /**
+ * The intervals and timeouts of the member and volume replication loops.
+ */
     public record Pace(MembersOptions members, ReplicationOptions replication) {
-        /** Within seconds: for members that are near. */
+        /**
+ * Timing that detects failures within seconds, for nearby members.
+ */
         public static final Pace DEMO = new Pace(MembersOptions.DEMO, ReplicationOptions.DEMO);
 
-        /** As the settings say. */
+        /**
+ * Returns the timing from the {@code members} and {@code volumes} settings.
+ */
         public static Pace of(PortolanConfig config) {
             return new Pace(
                     MembersOptions.DEFAULTS.watching(
@@ -114,13 +123,12 @@ public final class PortolanNode implements AutoCloseable {
     }
 
     /**
-     * What a node is given beside its settings.
-     *
-     * @param vertx shared; stays the caller's
-     * @param tokens who may enter the APIs
-     * @param pace how closely members are watched
-     * @param random for UIDs, tokens and jitter; used by many threads
-     */
+ * The dependencies that a node needs in addition to its settings.
+ * @param vertx a shared instance, which the caller closes
+ * @param tokens the bearer tokens that both APIs accept
+ * @param pace the timing of the member and replication loops
+ * @param random the source of UIDs, tokens and jitter; must be thread-safe
+ */
     public record Surroundings(
             Vertx vertx,
             BearerTokens tokens,
@@ -129,11 +137,9 @@ public final class PortolanNode implements AutoCloseable {
             RandomGenerator random) {}
 
     /**
-     * Starts a node and returns when it serves. One that has a state already serves that, with or
-     * without a leader; a new one waits for the others.
-     *
-     * @throws IOException naming the address that cannot be bound or the file that cannot be read
-     */
+ * Starts a node and returns once it is serving. A node with stored state serves it even without a leader; a new node waits for a leader.
+ * @throws IOException if an address cannot be bound or a file cannot be read
+ */
     public static PortolanNode start(PortolanConfig config, Surroundings surroundings)
             throws IOException {
         Lifecycle lifecycle = new Lifecycle();
@@ -266,7 +272,9 @@ public final class PortolanNode implements AutoCloseable {
         return dns;
     }
 
-    /** What the certificates of its APIs are signed by. */
+    /**
+ * Returns the certificate authority that signs the APIs' server certificates.
+ */
     public CertificateAuthority authority() {
         return authority;
     }
@@ -276,14 +284,15 @@ public final class PortolanNode implements AutoCloseable {
         lifecycle.close();
     }
 
-    /** A node that joins waits for a person, others for processes. */
+    /**
+ * Returns the time to wait for a leader. A joining node waits longer, because an operator has to add it.
+ */
     private static Duration patience(ControlNode control) {
         if (!control.options().join()) {
             return READY_DEADLINE;
         }
         LOG.info(
-                "event=awaiting_cluster node={} hint=\"where it is new: portolan nodes add"
-                        + " NAME=HOST:PORT\"",
+                "event=awaiting_cluster node={} hint=\"if this node is new, run: portolan nodes add NAME=HOST:PORT\"",
                 control.options().nodeId());
         return JOIN_DEADLINE;
     }
@@ -315,7 +324,8 @@ public final class PortolanNode implements AutoCloseable {
                                                         new PeerIdentity(
                                                                 CONTROL_CLUSTER, place.self()),
                                                         clock)));
-        // A node without others has nobody to wait for before it leads.
+        // A single node has no peers to wait for, so the configured election timeout does not
+        // apply.
         return place.peers().size() == 1
                 ? options
                 : options.withElectionTimeout(control.electionTimeout(), control.heartbeat());
@@ -369,7 +379,9 @@ public final class PortolanNode implements AutoCloseable {
                 around.random());
     }
 
-    /** It leads, or has the state of one that does. */
+    /**
+ * Returns true if the node is the leader or has received state from one.
+ */
     private static boolean isReady(ControlNode control) {
         return control.leadership().leading().isPresent()
                 || control.state().revision().isAfter(Revision.ZERO);

@@ -23,14 +23,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Starts OIDC, certificate reloading and the audit log as the settings ask. Both APIs share them.
+ * The setup of OIDC, certificate reloading and the audit log, which the Kubernetes and gRPC APIs share.
  */
 final class SecurityWiring {
     private SecurityWiring() {}
 
     /**
-     * @throws ClientException naming the audit setting that is unusable
-     */
+ * Starts the security features that the settings enable.
+ * @throws ClientException if the audit policy cannot be read or the audit log cannot be opened
+ */
     static EndpointSecurity start(
             SecurityConfig config,
             PortolanNode.Surroundings around,
@@ -56,7 +57,9 @@ final class SecurityWiring {
                         .orElse(AuditLog.OFF));
     }
 
-    /** Returns the endpoint of one API. Both have the same names and the same clients. */
+    /**
+ * Returns the endpoint of one API. Both APIs use the same server names and authentication.
+ */
     static Endpoint endpoint(
             HostPort listen,
             PortolanConfig config,

@@ -5,7 +5,9 @@ import dev.portolan.api.kube.protocol.Cause;
 import dev.portolan.control.placement.WorkloadReview;
 import dev.portolan.model.resource.DocumentException;
 
-/** Refuses a workload that the placement loop would set aside. */
+/**
+ * An admission check that rejects a workload that the scheduling loop would skip as invalid.
+ */
 record WorkloadAdmission(WorkloadReview workloads) implements Admission {
     @Override
     public Admission.Review review(Admission.Input input) {

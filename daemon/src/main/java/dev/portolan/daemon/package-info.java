@@ -1,6 +1,5 @@
 /**
- * The composition root: wiring, command line and signals. The only module that knows all the
- * others, and the only one that reads the clock.
+ * The entry point of the {@code portolan} program. Its subpackages hold the command line and the wiring of a control node. This is the only runtime module that depends on all others and reads the wall clock.
  */
 @NullMarked
 package dev.portolan.daemon;

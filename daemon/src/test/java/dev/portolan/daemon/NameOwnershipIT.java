@@ -39,7 +39,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Admission and status of GlobalNames and DNSEndpoints over one store. */
+/**
+ * Tests which namespace may publish which DNS name, through the admission and status of GlobalNames and DNSEndpoints.
+ */
 final class NameOwnershipIT {
     private static final KindRegistry KINDS = KindRegistry.federation();
     private final MemoryStore store = new MemoryStore();

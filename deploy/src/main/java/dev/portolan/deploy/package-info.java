@@ -1,6 +1,5 @@
 /**
- * What is needed to run Portolan somewhere: image, Helm chart, kustomize, systemd unit, Corefiles,
- * dashboards and alert rules, and the tests that hold them against the code.
+ * The deployment files of Portolan: the image build, a systemd unit, sample settings and demo manifests. The module has no main code; its tests check the settings and manifests against the code.
  */
 @NullMarked
 package dev.portolan.deploy;

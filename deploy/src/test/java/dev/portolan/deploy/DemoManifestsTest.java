@@ -25,6 +25,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+/**
+ * Checks the manifests in {@code deploy/demo} against the API schemas, the simulated fleet and each other.
+ */
 class DemoManifestsTest {
     private static final KindRegistry KINDS = KindRegistry.federation();
 

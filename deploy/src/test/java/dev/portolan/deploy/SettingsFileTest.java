@@ -12,6 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+/**
+ * Checks that the sample {@code deploy/config/portolan.yaml} is valid and shows the real defaults.
+ */
 class SettingsFileTest {
     private static final Path FILE = Path.of("config", "portolan.yaml");
 

@@ -7,23 +7,25 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Whether a member can take traffic.
- *
- * @param ready whether its pods serve, even if its API server does not answer
- * @param drained whether all work is to leave it
- * @param load how much of its cpu or memory is taken, whichever is more, in steps of 5 %: small
- *     changes are not to change answers
- * @param since since when it answers; empty where that is long ago, or it does not
+ * The ability of a member cluster to take traffic.
+ * @param ready whether its pods serve, even if its API server is unreachable
+ * @param drained whether the whole cluster is being drained
+ * @param load the higher of its CPU and memory utilization, rounded to 5% so that jitter does not change DNS answers
+ * @param since the time it started serving; empty if it is not serving or started long ago
  */
 public record Availability(boolean ready, boolean drained, int load, Optional<Instant> since) {
     public static final Availability READY = new Availability(true, false, 0);
 
-    /** It does not answer: the rest is what was last known. */
+    /**
+ * A member that is not serving. Its endpoints are only the last known ones.
+ */
     public static final Availability LOST = new Availability(false, false, 0);
 
     private static final int STEP = 5;
 
-    /** As it has long been. */
+    /**
+ * Creates an availability without a start time, so that slow start does not apply.
+ */
     public Availability(boolean ready, boolean drained, int load) {
         this(ready, drained, load, Optional.empty());
     }
@@ -40,7 +42,7 @@ public record Availability(boolean ready, boolean drained, int load, Optional<In
         double freeMemory = 0;
         for (NodeShape shape : member.status().nodeShapes()) {
             if (!member.status().poolOf(shape).taints().isEmpty()) {
-                continue; // An idle dedicated node does not relieve the others.
+                continue; // Skip dedicated nodes: ordinary pods cannot use their free capacity.
             }
             cpu += (double) shape.count() * shape.allocatable().cpu().value();
             freeCpu += (double) shape.count() * shape.free().cpu().value();

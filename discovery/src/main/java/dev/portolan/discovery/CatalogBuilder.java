@@ -18,13 +18,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Folds stored objects into a {@link ServiceCatalog}: ServiceExports say what every member exports,
- * MemberServices who has it, and what they export by themselves, MemberClusters who is ready, where
- * clients are and how far everything is. A change costs what it touches, however much there is. Not
- * safe for use by several threads; the catalogues that it makes are.
+ * An incremental builder of {@link ServiceCatalog}s from stored objects. A ServiceExport exports a service from all members. A MemberService reports one member's instance of a service, including a local export. MemberClusters provide readiness, client networks and latencies.
+ * 
+ * <p>The cost of a service change does not grow with the size of the catalog. Not thread-safe; the catalogs are immutable.
  */
 public final class CatalogBuilder {
-    /** The types that the catalogue is made of; other objects are ignored. */
+    /**
+ * The resource types that the builder reads. It ignores all others.
+ */
     public static final List<ResourceType> TYPES =
             List.of(
                     ResourceType.SERVICE_EXPORTS,
@@ -34,20 +35,26 @@ public final class CatalogBuilder {
                     ResourceType.DNS_ENDPOINTS,
                     ResourceType.ZONE_DELEGATIONS);
 
-    /** The end of RFC 3339. Later times can overflow the arithmetic of slow start. */
+    /**
+ * The latest time that RFC 3339 can express. Later times can overflow the slow-start arithmetic.
+ */
     private static final Instant LATEST_TIME = Instant.parse("9999-12-31T23:59:59Z");
 
     private record Reporter(ServiceName service, ClusterName cluster) {}
 
     private final ServiceFold services = new ServiceFold(ServiceTable.EMPTY);
 
-    /** What reports are of whose names do not say it, as {@link MemberService#key} makes them. */
+    /**
+ * The service and cluster of each report whose name does not follow {@link MemberService#key}. Needed on removal, when only the key is known.
+ */
     private final Map<ResourceKey, Reporter> oddlyNamed = new HashMap<>();
 
     private final Map<ClusterName, MemberCluster> members = new TreeMap<>();
     private final GlobalNamesBuilder names = new GlobalNamesBuilder();
 
-    /** All objects but exports and reports: few, and kept as they came. */
+    /**
+ * All objects except ServiceExports and MemberServices, retained for serialization. There are few of them.
+ */
     private final Map<ResourceKey, StoredObject> others = new TreeMap<>();
 
     private List<StoredObject> othersNow = List.of();
@@ -59,17 +66,23 @@ public final class CatalogBuilder {
 
     private final SlowStart slowStart;
 
-    /** When the last of all began that somebody has seen begin. */
+    /**
+ * The latest time at which any member or service started serving.
+ */
     private Instant lastBegan = Instant.EPOCH;
 
     private Optional<Instant> nextStep = Optional.empty();
 
-    /** What has changed since the last catalogue, which has everything up to {@link #built}. */
+    /**
+ * The revision of each object that has changed since {@link #built}.
+ */
     private final Map<ResourceKey, Revision> changed = new HashMap<>();
 
     private Revision built = Revision.ZERO;
 
-    /** Every member gets all the answers that it should from its first moment on. */
+    /**
+ * Creates a builder with slow start disabled.
+ */
     public CatalogBuilder() {
         this(SlowStart.NONE);
     }
@@ -79,12 +92,9 @@ public final class CatalogBuilder {
     }
 
     /**
-     * Takes in an object that was added or changed; one that is older than what is known is passed
-     * over.
-     *
-     * @throws DocumentException when it does not have its type's shape; what was known of it before
-     *     stays in force
-     */
+ * Adds or replaces an object. Ignores it if a newer revision has been applied.
+ * @throws DocumentException if the object is malformed; its previous version stays in effect
+ */
     public void put(StoredObject object) {
         ResourceKey key = object.key();
         if (isOld(key, object.revision())) {
@@ -110,10 +120,9 @@ public final class CatalogBuilder {
     }
 
     /**
-     * Takes out an object; one that is not known is ignored.
-     *
-     * @param revision at which it was removed
-     */
+ * Removes an object. Ignores an unknown key.
+ * @param revision the revision of the deletion
+ */
     public void remove(ResourceKey key, Revision revision) {
         if (isOld(key, revision)) {
             return;
@@ -140,21 +149,24 @@ public final class CatalogBuilder {
         lastBegan = at.isAfter(lastBegan) ? at : lastBegan;
     }
 
-    /** When the catalogue is to be built again though nothing changes; empty where never. */
+    /**
+ * Returns the time of the next slow-start step, when the caller must rebuild even without changes. Empty if no member is in slow start.
+ */
     public Optional<Instant> nextStep() {
         return nextStep;
     }
 
-    /** The catalogue of everything taken in so far, where nobody starts slowly. */
+    /**
+ * Builds a catalog in which no member is in slow start.
+ */
     public ServiceCatalog build(Revision revision) {
         return build(revision, Instant.MAX);
     }
 
     /**
-     * The catalogue of everything taken in so far.
-     *
-     * @param revision up to which that is everything: what comes later and is older is not needed
-     */
+ * Builds a catalog from all objects applied so far.
+ * @param revision the revision up to which the input is complete; changes at or below it are ignored from now on
+ */
     public ServiceCatalog build(Revision revision, Instant now) {
         if (namesTouched || membersTouched) {
             othersNow = List.copyOf(others.values());
@@ -170,7 +182,9 @@ public final class CatalogBuilder {
         return new ServiceCatalog(revision, services.build(), view, names.build(), othersNow);
     }
 
-    /** While somebody begins, shares are worked out anew at steps, and not at each change. */
+    /**
+ * Returns the time for which slow-start shares are computed. The time advances once per step, so that other rebuilds leave the shares unchanged.
+ */
     private Instant step(Instant now) {
         Instant end = lastBegan.plus(slowStart.length());
         if (slowStart.length().isZero() || !now.isBefore(end)) {
@@ -185,7 +199,9 @@ public final class CatalogBuilder {
         return now;
     }
 
-    /** The first catalogue is made of a list, which has each object once. */
+    /**
+ * Returns true if the change is already superseded; otherwise records its revision. The initial list has each object once and needs no check.
+ */
     private boolean isOld(ResourceKey key, Revision revision) {
         if (built.equals(Revision.ZERO)) {
             return false;
@@ -226,7 +242,9 @@ public final class CatalogBuilder {
         }
     }
 
-    /** Most changes of a member change nothing here: then what was worked out stays good. */
+    /**
+ * Returns the previous instance if nothing relevant changed, which is the usual case and keeps cached answers valid.
+ */
     private MemberView members() {
         Map<ClusterName, Availability> availability = new HashMap<>();
         Map<ClusterName, List<String>> now = new HashMap<>();

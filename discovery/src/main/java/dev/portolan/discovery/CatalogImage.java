@@ -19,18 +19,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A catalogue as a sequence of byte strings, to be kept where it outlives the process. Services
- * stand there as they do in memory, so that a million of them are read as fast as bytes are copied.
+ * Serializes a service catalog to byte chunks, so that it can survive a restart. Services keep their in-memory encoding, so loading a million of them only copies bytes.
  */
 public final class CatalogImage {
-    /** The number of this form. Another one has another number, and this one is still read. */
+    /**
+ * Increment this when the encoding changes, and keep the previous version readable.
+ */
     private static final int FORMAT = 3;
 
     private static final int UNSEEDED_FORMAT = 2;
 
     private CatalogImage() {}
 
-    /** Hands over the parts, in the order in which {@link #read} wants them back. */
+    /**
+ * Emits the chunks in the order that {@link #read} expects.
+ */
     public static void write(ServiceCatalog catalog, Consumer<byte[]> parts) {
         ServiceTable services = catalog.services();
         var head = new RecordWriter();
@@ -49,15 +52,16 @@ public final class CatalogImage {
     }
 
     /**
-     * @param parts gives the next one each time
-     * @throws IllegalArgumentException when they are of a form that is not known here
-     */
+ * Restores a catalog.
+ * @param parts returns the next chunk on each call
+ * @throws IllegalArgumentException if the format version is unsupported
+ */
     public static ServiceCatalog read(Supplier<byte[]> parts) {
         RecordReader head = RecordReader.of(parts.get());
         long format = head.readNumber();
         if (format != FORMAT && format != UNSEEDED_FORMAT) {
             throw new IllegalArgumentException(
-                    "a catalogue in form " + format + "; this version reads " + FORMAT);
+                    "unsupported catalog format " + format + "; this version reads " + FORMAT);
         }
         Revision revision = new Revision(head.readNumber());
         int size = head.readCount();

@@ -5,9 +5,9 @@ import dev.portolan.model.resource.Revision;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * At which revision some service last changed, for each of many parts of all names: whoever has
- * kept something of a service learns with one look that it still holds, most often. Written by the
- * one thread that takes changes in, before their catalogue is there; read by many.
+ * The revision of the latest change in each hash bucket of service names. A cache can usually validate an entry with one array read.
+ * 
+ * <p>One thread records changes before it publishes their catalog; any thread may read.
  */
 final class ChangeMarks {
     private static final int PARTS = 1 << 12;
@@ -19,7 +19,9 @@ final class ChangeMarks {
         newest.setRelease(part, Math.max(newest.getPlain(part), revision.value()));
     }
 
-    /** False where it has changed since that revision, and now and then where it has not. */
+    /**
+ * Returns true if no service in the bucket has changed after the revision.
+ */
     boolean isSameSince(int part, long revision) {
         return newest.getAcquire(part) <= revision;
     }

@@ -3,7 +3,9 @@ package dev.portolan.discovery;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** A network by address and prefix length. Host bits are allowed and ignored. */
+/**
+ * An IPv4 or IPv6 network in CIDR notation. Host bits are allowed and ignored.
+ */
 public final class Cidr {
     private final byte[] address;
     private final int length;
@@ -17,7 +19,9 @@ public final class Cidr {
         return address.clone();
     }
 
-    /** The length of its prefix, in bits. */
+    /**
+ * Returns the prefix length in bits.
+ */
     public int length() {
         return length;
     }
@@ -37,7 +41,9 @@ public final class Cidr {
         return new Cidr(bytes, length);
     }
 
-    /** The bytes of a literal address; empty where it is none. */
+    /**
+ * Parses an IP literal into 4 or 16 bytes. Returns empty for any other text.
+ */
     public static Optional<byte[]> bytesOf(String address) {
         try {
             return Optional.of(InetAddress.ofLiteral(address).getAddress());
@@ -54,7 +60,9 @@ public final class Cidr {
         }
     }
 
-    /** Whether an address, 4 or 16 bytes, is in this network. */
+    /**
+ * Returns true if this network contains the 4- or 16-byte address.
+ */
     public boolean contains(byte[] candidate) {
         if (candidate.length != address.length) {
             return false;

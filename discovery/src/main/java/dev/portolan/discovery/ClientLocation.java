@@ -6,11 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Optional;
 
-/** Where a client asks from. */
+/**
+ * The location of a DNS client relative to the member clusters.
+ */
 public sealed interface ClientLocation {
-    /** Inside a member: there the address of its import is the answer. */
+    /**
+ * A client inside a member cluster. It normally gets the IP of that member's ServiceImport.
+ */
     record InMember(ClusterName member) implements ClientLocation {
-        /** Written out, as in {@link ServiceName}. */
+        /**
+ * Hand-written because the JIT compiles it sooner than a record's generated method.
+ */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof InMember in && in.member.equals(member);
@@ -23,12 +29,13 @@ public sealed interface ClientLocation {
     }
 
     /**
-     * Outside of every member.
-     *
-     * @param near the member whose measured latencies stand for the client's, if there is one
-     */
+ * A client outside all member clusters.
+ * @param near the member whose measured latencies approximate the client's, if any
+ */
     record Outside(Optional<ClusterName> near) implements ClientLocation {
-        /** Written out, as in {@link ServiceName}. */
+        /**
+ * Hand-written because the JIT compiles it sooner than a record's generated method.
+ */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Outside outside && outside.near.equals(near);
@@ -40,12 +47,16 @@ public sealed interface ClientLocation {
         }
     }
 
-    /** Outside of every member, with nothing known about the distance to them. */
+    /**
+ * Returns a location outside all members, with unknown latency to them.
+ */
     static ClientLocation anywhere() {
         return new Outside(Optional.empty());
     }
 
-    /** From where distance counts. */
+    /**
+ * Returns the member from which latency is measured for this client.
+ */
     default Optional<ClusterName> origin() {
         return switch (this) {
             case InMember in -> Optional.of(in.member());

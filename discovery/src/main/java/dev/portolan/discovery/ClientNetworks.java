@@ -11,20 +11,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Which member an address is inside of: the longest of the members' networks that holds it.
- * Immutable.
+ * An index that maps a client address to a member cluster by longest prefix match. Immutable.
  */
 public final class ClientNetworks {
     public static final ClientNetworks NONE = new ClientNetworks(new HashMap<>());
 
     /**
-     * Where an address is.
-     *
-     * @param prefix the length of the network's prefix, in bits
-     */
+ * The result of a lookup.
+ * @param prefix the prefix length of the matching network, in bits
+ */
     public record Found(ClientLocation location, int prefix) {}
 
-    /** Networks of one family, and the different lengths of their prefixes, the longest first. */
+    /**
+ * The networks of one IP version, with their distinct prefix lengths in descending order.
+ */
     private static final class Family {
         private final Map<Network, Found> networks;
         private final int[] lengths;
@@ -53,9 +53,8 @@ public final class ClientNetworks {
     }
 
     /**
-     * The first bits of an address, all others 0; those of an IPv4 address stand in {@code high}.
-     * One is made for every question.
-     */
+ * A masked address used as a hash key; IPv4 uses only {@code high}. Created for every query.
+ */
     private record Network(boolean isLong, int length, long high, long low) {
         static Network of(byte[] address, int length) {
             boolean isLong = address.length > Integer.BYTES;
@@ -64,7 +63,9 @@ public final class ClientNetworks {
             return new Network(isLong, length, high, low);
         }
 
-        /** Written out, as in {@link ServiceName}. */
+        /**
+ * Hand-written because the JIT compiles it sooner than a record's generated method.
+ */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Network network
@@ -101,10 +102,8 @@ public final class ClientNetworks {
     }
 
     /**
-     * The networks of members as {@code MemberCluster.spec.networks} names them. Of equal networks
-     * the member with the smaller name wins. A network that does not parse is left out: admission
-     * refuses it.
-     */
+ * Indexes the {@code spec.networks} of each MemberCluster. If members list the same network, the first by name wins. Skips invalid CIDRs, which admission rejects.
+ */
     public static ClientNetworks of(Map<ClusterName, List<String>> networks) {
         Map<Network, Found> all = new HashMap<>();
         new TreeMap<>(networks)
@@ -122,7 +121,9 @@ public final class ClientNetworks {
         return new ClientNetworks(all);
     }
 
-    /** The longest network that an address, of 4 or 16 bytes, is in, if any. */
+    /**
+ * Returns the most specific network that contains the 4- or 16-byte address.
+ */
     public Optional<Found> locate(byte[] address) {
         return (address.length > Integer.BYTES ? six : four).locate(address);
     }

@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An endpoint with the member that it runs in.
- *
- * @param rank 0 in the nearest member, more in others; also 0 where nobody knows how far it is
+ * A service endpoint and the member cluster that it runs in.
+ * @param rank 0 for the member nearest to the client and higher for farther ones; 0 if no latency is known
  * @param ports see {@link Exporter#endpointPorts}
  */
 public record ClusterEndpoint(
@@ -20,8 +19,8 @@ public record ClusterEndpoint(
     }
 
     /**
-     * Its label in DNS names: the hostname, else the address with dashes, as in {@code 172-0-0-2}.
-     */
+ * Returns the endpoint's DNS label: its hostname, or else its address with dashes, as in {@code 172-0-0-2}.
+ */
     public String label() {
         return endpoint.hostname()
                 .filter(name -> !name.isEmpty())

@@ -9,55 +9,69 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * Puts the members that export a service in the order in which a client should try them: nearest
- * first by measured latency, in whole milliseconds so that jitter does not reorder equals; then the
- * one with more ready endpoints; then by name. Pure.
+ * Orders the member clusters that export a service, and selects the ones for a DNS answer.
+ * 
+ * <p>The order is by health tier, then lowest latency, then most ready endpoints, then name. Latency is rounded to milliseconds so that jitter does not reorder members. Stateless.
  */
 public final class EndpointPicker {
     private EndpointPicker() {}
 
-    /** Whether a member takes part in the answer. */
+    /**
+ * The health of an exporter, best first. An answer uses only the best tier that has an exporter.
+ */
     public enum Standing {
-        /** It answers and has ready endpoints. */
+        /**
+ * The member is serving and has ready endpoints.
+ */
         HEALTHY,
-        /** So does it, but it has just begun, and it is not its turn ({@link SlowStart}). */
+        /**
+ * The member is healthy, but {@link SlowStart} excludes it from this query's slot.
+ */
         STARTING,
-        /** So does it, but it has little left: used when nobody is healthy. */
+        /**
+ * The member's load has reached the spillover threshold.
+ */
         OVERLOADED,
         /**
-         * All work is to leave it, or all clients of the service: used when nobody else answers.
-         */
+ * The member, or this service in it, is being drained.
+ */
         DRAINING,
         /**
-         * It does not answer, but had ready endpoints when it last did: used when nobody is
-         * healthy.
-         */
+ * The member is not serving, but its last report had ready endpoints.
+ */
         LAST_KNOWN,
-        /** Its gateway does not answer the client's member: used when nobody else is left. */
+        /**
+ * The member's gateway fails the probes from the client's cluster.
+ */
         UNREACHABLE,
-        /** It has nothing to offer. */
+        /**
+ * The member has no ready endpoint and is never selected.
+ */
         UNUSABLE
     }
 
     /**
-     * One exporting member, judged.
-     *
-     * @param distanceMillis the measured round trip from where the client is, if one is known
-     * @param chosen whether it is part of the answer
-     */
+ * An exporter as evaluated for one query.
+ * @param distanceMillis the round-trip time from the client's location, if measured
+ * @param chosen whether the answer includes this exporter
+ */
     public record Candidate(
             Exporter exporter, Standing standing, OptionalDouble distanceMillis, boolean chosen) {
         public ClusterName cluster() {
             return exporter.cluster();
         }
 
-        /** Why it stands where it stands, for people. */
+        /**
+ * Returns a human-readable explanation of this candidate's rank.
+ */
         public String reason() {
             return EndpointPicker.reason(this);
         }
     }
 
-    /** Without a common divisor with the number of turns. */
+    /**
+ * Coprime with the number of slots, so multiplying by it permutes them.
+ */
     private static final int SPREADING = 7;
 
     private static final Comparator<Candidate> ORDER =
@@ -67,18 +81,15 @@ public final class EndpointPicker {
                     .thenComparing(Candidate::cluster);
 
     /**
-     * All exporters, the best first; those that are left out come last with the reason why. Those
-     * of the best standing that there is are chosen: an answer that may be stale is better than
-     * none.
-     *
-     * @param origin the member from which distance counts; without one all are equally far
-     */
+ * Returns all exporters, best first, with the selected ones marked. Falls back to unhealthy tiers, because a possibly stale answer is better than none.
+ * @param origin the member from which latency is measured; if empty, latency is ignored
+ */
     public static List<Candidate> order(
             ImportedService service,
             Optional<ClusterName> origin,
             Paths paths,
             Preference preference) {
-        if (service.exporters().size() == 1) { // most services; there is nothing to compare
+        if (service.exporters().size() == 1) { // Fast path for the common case.
             Candidate only = judge(service.exporters().getFirst(), origin, paths, preference);
             return List.of(only.standing() == Standing.UNUSABLE ? only : chosen(only));
         }
@@ -112,9 +123,8 @@ public final class EndpointPicker {
     }
 
     /**
-     * The place of the chosen one whose share of all the room the turn falls into. Turns are taken
-     * in an order that spreads the first few, in which slow starters are there, over everybody.
-     */
+ * Returns the index of the candidate that comes first in a slot. Chosen candidates get slots in proportion to their free capacity. The stride spreads the low slots, which include members in slow start, over all candidates.
+ */
     private static int whoseTurn(List<Candidate> candidates, int turn) {
         double all = candidates.stream().mapToDouble(EndpointPicker::room).sum();
         double at = (turn * SPREADING % SlowStart.FULL + 0.5) / SlowStart.FULL * all;
@@ -175,16 +185,9 @@ public final class EndpointPicker {
                             + ", "
                             + ready(exporter);
             case STARTING ->
-                    (chosen ? "" : "left out: ")
-                            + "it has just begun and is in "
-                            + exporter.share()
-                            + " of 10 answers, "
-                            + distance(candidate);
+                    (chosen ? "" : "left out: ") + "in slow start, included in " + exporter.share() + " of 10 answers, " + distance(candidate);
             case OVERLOADED ->
-                    (chosen ? "" : "left out: ")
-                            + exporter.member().load()
-                            + "% of the member is taken, "
-                            + distance(candidate);
+                    (chosen ? "" : "left out: ") + "overloaded at " + exporter.member().load() + "% utilization, " + distance(candidate);
             case DRAINING ->
                     (chosen ? "" : "left out: ")
                             + (exporter.member().drained() ? "the member" : "the service there")
@@ -192,8 +195,7 @@ public final class EndpointPicker {
                             + distance(candidate);
             case LAST_KNOWN ->
                     chosen
-                            ? "does not answer, but no other member is healthy: last known with "
-                                    + ready(exporter)
+                            ? "not Ready, but no other member is healthy; last reported " + ready(exporter)
                             : "left out: the member is not Ready";
             case UNREACHABLE ->
                     chosen
@@ -208,7 +210,7 @@ public final class EndpointPicker {
     private static String distance(Candidate candidate) {
         return candidate.distanceMillis().isPresent()
                 ? Math.round(candidate.distanceMillis().getAsDouble()) + " ms away"
-                : "at an unknown distance";
+                : "latency unknown";
     }
 
     private static String ready(Exporter exporter) {

@@ -8,14 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A member that exports a service.
- *
- * @param member whether it can take traffic
- * @param gatewayAddresses where the service can be reached from outside the member
- * @param share in how many of ten answers it may be: all but where it starts slowly
- * @param drained whether it gets no new clients of this service while others can take them
- * @param endpointPorts the ports of a headless service that this member backs, with the numbers
- *     that its pods listen on; absent if these are the service's ports
+ * A member cluster that exports a service, with its endpoints.
+ * @param member the cluster's ability to take traffic
+ * @param gatewayAddresses the addresses that reach the service from outside the cluster
+ * @param share the number of answers out of ten that may include it; below ten only during slow start
+ * @param drained whether new clients of this service should go to other members if possible
+ * @param endpointPorts the ports of a headless service that this member backs, with the numbers that its pods listen on; absent if these are the service's ports
  */
 public record Exporter(
         ClusterName cluster,
@@ -26,7 +24,9 @@ public record Exporter(
         int share,
         boolean drained,
         Optional<List<ServicePort>> endpointPorts) {
-    /** One that has long served. */
+    /**
+ * Creates an exporter that is neither in slow start nor drained.
+ */
     public Exporter(
             ClusterName cluster,
             Availability member,
@@ -50,15 +50,13 @@ public record Exporter(
         endpoints = endpoints instanceof PackedEndpoints ? endpoints : List.copyOf(endpoints);
     }
 
-    /** Whether it is to be spared until it gets all the answers that it should. */
     public boolean isStarting() {
         return share < SlowStart.FULL;
     }
 
     /**
-     * As it is seen from other networks: its gateways in place of its pods. One without a gateway
-     * stays as it is.
-     */
+ * Returns this exporter as seen from another pod network, with gateways in place of pods. Unchanged if it has no gateway.
+ */
     Exporter behindGateway() {
         if (gatewayAddresses.isEmpty()) {
             return this;

@@ -13,9 +13,13 @@ import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/** Which addresses a global name stands for, for one client at one moment. Pure but for chance. */
+/**
+ * Applies the load-balancing strategy of a GlobalName to choose the gateway addresses for one query. Stateless.
+ */
 public final class GlobalNameAnswer {
-    /** Clients with so much of their address in common are one network: /24 and /56. */
+    /**
+ * The sticky strategy treats a /24 (IPv4) or /56 (IPv6) as one client.
+ */
     private static final int NETWORK_BYTES_V4 = 3;
 
     private static final int NETWORK_BYTES_V6 = 7;
@@ -23,13 +27,12 @@ public final class GlobalNameAnswer {
     private GlobalNameAnswer() {}
 
     /**
-     * The gateways, in the order of preference; empty where nobody exports the service.
-     *
-     * @param candidates the members that may be answered, judged, the best first
-     * @param client its address, 4 or 16 bytes
-     * @param place where that is, for {@link GlobalName.Strategy#Geo} alone
-     * @param random for {@link GlobalName.Strategy#Weighted} alone
-     */
+ * Returns gateway addresses in order of preference, or an empty list if no exporter qualifies.
+ * @param candidates the evaluated exporters, best first
+ * @param client the client's address, 4 or 16 bytes
+ * @param place the client's location, used only by {@link GlobalName.Strategy#Geo}
+ * @param random used only by {@link GlobalName.Strategy#Weighted}
+ */
     public static List<String> addresses(
             GlobalName.Spec name,
             List<Candidate> candidates,
@@ -56,7 +59,9 @@ public final class GlobalNameAnswer {
         return candidates.stream().min(Comparator.comparingLong(number)).stream().toList();
     }
 
-    /** Those that suit the place best, of those that can be answered. */
+    /**
+ * Returns the candidates that match the client's location most specifically.
+ */
     private static List<Candidate> forPlace(
             GlobalName.Spec name, List<Candidate> candidates, GlobalName.Place place) {
         Map<Integer, List<Candidate>> bySuitability =
@@ -70,7 +75,9 @@ public final class GlobalNameAnswer {
                 .orElse(List.of());
     }
 
-    /** 3 for the country, 2 for the continent, 1 for any place, 0 for other places. */
+    /**
+ * Returns 3 for a country match, 2 for a continent match, 1 for a member without locations, and otherwise 0.
+ */
     private static int suitability(
             GlobalName.Spec name, ClusterName cluster, GlobalName.Place place) {
         return name.members().stream()
@@ -103,7 +110,7 @@ public final class GlobalNameAnswer {
                 return Optional.of(candidate);
             }
         }
-        throw new IllegalStateException("drew beyond the sum of all weights");
+        throw new IllegalStateException("random value exceeds the total weight");
     }
 
     private static int weight(GlobalName.Spec name, ClusterName cluster) {
@@ -119,9 +126,8 @@ public final class GlobalNameAnswer {
     }
 
     /**
-     * Each network draws a number for each member, and the least wins: when a member goes, only its
-     * own clients go elsewhere (rendezvous hashing).
-     */
+ * Hashes the client's network with a member's name; the lowest hash wins. When a member disappears, only its own clients move.
+ */
     private static long draw(byte[] client, ClusterName cluster) {
         int length = client.length == 4 ? NETWORK_BYTES_V4 : NETWORK_BYTES_V6;
         long hash = Arrays.hashCode(Arrays.copyOf(client, length));

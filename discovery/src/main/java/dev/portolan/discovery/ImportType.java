@@ -1,10 +1,16 @@
 package dev.portolan.discovery;
 
-/** What a ServiceImport is (KEP-1645, {@code spec.type}). */
+/**
+ * The {@code spec.type} of a ServiceImport (KEP-1645).
+ */
 public enum ImportType {
-    /** One virtual address inside each importing member. */
+    /**
+ * The service has a virtual IP in each importing member.
+ */
     CLUSTER_SET_IP("ClusterSetIP"),
-    /** The endpoints themselves. */
+    /**
+ * The service name resolves directly to its endpoints.
+ */
     HEADLESS("Headless");
 
     private final String text;
@@ -17,7 +23,9 @@ public enum ImportType {
         return headless ? HEADLESS : CLUSTER_SET_IP;
     }
 
-    /** As it stands in manifests. */
+    /**
+ * Returns the spelling used in manifests.
+ */
     @Override
     public String toString() {
         return text;

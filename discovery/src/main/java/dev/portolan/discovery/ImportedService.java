@@ -10,14 +10,12 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * A service of the cluster set, from all members that export it.
- *
- * @param answerGateways whether clients inside members get gateways too ({@code
- *     portolan.dev/answer: gateways})
- * @param ports the union of the exporters' ports, the oldest export first where they differ
- * @param exporters in the order of their names, without those that conflict in type
- * @param importIps for each importing member the addresses of its import
- * @param conflicts what the exporters do not agree on
+ * A multi-cluster service, merged from all member clusters that export it.
+ * @param answerGateways whether clients inside members also get gateway addresses ({@code portolan.dev/answer: gateways})
+ * @param ports the union of the exporters' ports; the oldest export wins a conflict
+ * @param exporters sorted by cluster name, without exporters of a conflicting type
+ * @param importIps the ServiceImport's IPs in each importing member
+ * @param conflicts the properties on which the exports disagree
  */
 public record ImportedService(
         ServiceName name,
@@ -34,7 +32,9 @@ public record ImportedService(
         conflicts = List.copyOf(conflicts);
     }
 
-    /** As if only these exported it. */
+    /**
+ * Returns a copy with only the exporters in the given members.
+ */
     ImportedService only(Set<ClusterName> members) {
         return new ImportedService(
                 name,
@@ -46,7 +46,6 @@ public record ImportedService(
                 conflicts);
     }
 
-    /** With its exporters changed. */
     ImportedService with(UnaryOperator<Exporter> change) {
         return new ImportedService(
                 name,
@@ -59,9 +58,8 @@ public record ImportedService(
     }
 
     /**
-     * Whether the answer depends on the question's turn. All endpoints of a headless service are
-     * wanted, however new they are.
-     */
+ * Returns true if slow start makes the answer depend on the query's slot. Always false for a headless service, whose clients need all endpoints.
+ */
     public boolean isStarting() {
         if (type == ImportType.HEADLESS) {
             return false;
@@ -74,7 +72,9 @@ public record ImportedService(
         return false;
     }
 
-    /** The addresses of the import inside a member; empty where it has none yet. */
+    /**
+ * Returns the ServiceImport's IPs in a member, or an empty list if none is allocated yet.
+ */
     public List<String> importIps(ClusterName member) {
         return importIps.getOrDefault(member, List.of());
     }

@@ -11,12 +11,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What answers need to know of the members beside their services.
- *
- * @param networks where clients are
- * @param paths how far everything is, and what cannot be reached
- * @param slowStart how members begin
- * @param at the time for which their shares are worked out; {@link Instant#MAX} where nobody begins
+ * The state of all member clusters that DNS answers depend on, apart from their services.
+ * @param networks maps client addresses to members
+ * @param paths latency and reachability between members
+ * @param slowStart the traffic ramp for members that start serving
+ * @param at the time for which slow-start shares are computed; {@link Instant#MAX} if no member is in slow start
  */
 record MemberView(
         Map<ClusterName, Availability> availability,
@@ -31,17 +30,20 @@ record MemberView(
         availability = Map.copyOf(availability);
     }
 
-    /** A member that nothing is known of does not answer. */
+    /**
+ * Returns a member's availability. An unknown member counts as lost.
+ */
     Availability availability(ClusterName member) {
         return availability.getOrDefault(member, Availability.LOST);
     }
 
-    /** Whether anybody may be beginning. */
+    /**
+ * Returns true if any member may be in slow start.
+ */
     boolean isAnybodyStarting() {
         return !at.equals(Instant.MAX);
     }
 
-    /** The same at another time. */
     MemberView at(Instant time) {
         return time.equals(at)
                 ? this
@@ -49,10 +51,9 @@ record MemberView(
     }
 
     /**
-     * In how many of ten answers a member may be.
-     *
-     * @param all who export the service, this one among them
-     */
+ * Returns the number of answers out of ten that may include the report's member.
+ * @param all the reports of all exporters of the service, including this one
+ */
     int share(Report report, List<Report> all) {
         if (!isAnybodyStarting() || !serves(report)) {
             return SlowStart.FULL;

@@ -7,11 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * An address as people write it, in few bytes: an IPv4 address in five, anything else as it is, so
- * that it comes back with every letter.
+ * A compact, lossless encoding of address strings. A canonical IPv4 address takes five bytes; IPv6 addresses and hostnames are stored as text.
  */
 final class PackedAddress {
-    /** Stands where others have one more than the length of their text. */
+    /**
+ * Marks a binary IPv4 address. Any other tag is the text's length plus one.
+ */
     private static final int IPV4 = 0;
 
     private static final int LONGEST = 15;
@@ -61,7 +62,9 @@ final class PackedAddress {
         from.skip(kind == IPV4 ? 4 : kind - 1);
     }
 
-    /** In the form in which packets have it, where it is an address at all. */
+    /**
+ * Reads one entry and appends it to the list as 4 or 16 bytes. Skips hostnames.
+ */
     static void readBytes(RecordReader from, List<byte[]> to) {
         int kind = from.readCount();
         if (kind == IPV4) {
@@ -72,7 +75,9 @@ final class PackedAddress {
         }
     }
 
-    /** An IPv4 address without needless zeros as a number; 0 for everything else, and 0.0.0.0. */
+    /**
+ * Parses an IPv4 address without leading zeros. Returns 0 for any other text, and for 0.0.0.0.
+ */
     private static int bitsOf(String text) {
         int bits = 0;
         int number = -1;

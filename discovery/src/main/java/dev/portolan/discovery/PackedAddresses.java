@@ -7,8 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Addresses of which texts are made when somebody looks at one: answers take their bytes.
- * Immutable.
+ * An immutable list of encoded addresses. Strings are created lazily, because DNS responses need only the bytes.
  */
 final class PackedAddresses extends PackedList<String> {
     private PackedAddresses(int size, RecordReader packed) {
@@ -32,12 +31,16 @@ final class PackedAddresses extends PackedList<String> {
         return packed;
     }
 
-    /** The same as something that nobody changes any more. */
+    /**
+ * Returns an immutable copy without decoding a packed list.
+ */
     static List<String> copyOf(List<String> addresses) {
         return addresses instanceof PackedAddresses ? addresses : List.copyOf(addresses);
     }
 
-    /** As packets have them; what is no address is left out. */
+    /**
+ * Returns each IP address as 4 or 16 bytes, skipping hostnames.
+ */
     static List<byte[]> bytesOf(List<String> addresses) {
         List<byte[]> all = new ArrayList<>(addresses.size());
         if (addresses instanceof PackedAddresses own) {

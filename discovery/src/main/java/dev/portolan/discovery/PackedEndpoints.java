@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Endpoints that are made when somebody looks at one: most answers need no more than how many there
- * are. Immutable.
+ * An immutable list of encoded endpoints. They are decoded lazily, because most DNS answers need only their count.
  */
 final class PackedEndpoints extends PackedList<Endpoint> {
     private static final int READY = 1;
@@ -33,7 +32,9 @@ final class PackedEndpoints extends PackedList<Endpoint> {
         }
     }
 
-    /** All that is left to read: it is read when somebody asks for it. */
+    /**
+ * Wraps the rest of the record without decoding it. The endpoints must be the record's last field.
+ */
     static List<Endpoint> read(RecordReader from) {
         int size = from.readCount();
         int ready = from.readCount();

@@ -9,26 +9,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.RandomAccess;
 
-/** A list whose elements are made when somebody looks at one. Immutable. */
+/**
+ * An immutable list that decodes its elements from bytes on first access.
+ */
 abstract class PackedList<T> extends AbstractList<T> implements RandomAccess {
     private final int size;
     private final RecordReader packed;
 
-    /** Made again by each thread that comes too early to see it; all of them make the same. */
+    /**
+ * Cached without synchronization. The race is benign: all threads decode equal, immutable lists.
+ */
     private @Nullable List<T> unpacked;
 
     /**
-     * @param packed stands at the first element
-     */
+ * @param packed a reader positioned at the first element
+ */
     PackedList(int size, RecordReader packed) {
         this.size = size;
         this.packed = packed;
     }
 
-    /** Makes the next element. */
+    /**
+ * Decodes the next element.
+ */
     abstract T unpack(RecordReader from);
 
-    /** Another reader that stands at the first element. */
+    /**
+ * Returns an independent reader positioned at the first element.
+ */
     RecordReader packed() {
         return packed.rest();
     }

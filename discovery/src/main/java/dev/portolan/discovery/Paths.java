@@ -10,10 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The ways between members, as the agents inside them measure them.
- *
- * @param unreachable for each member those whose gateways do not answer its probes
- * @param podNetworks the network that each member shares with others, if it does
+ * Latency and reachability between member clusters, as measured by their agents.
+ * @param unreachable for each member, the members whose gateways fail its probes
+ * @param podNetworks the name of each member's shared pod network, if it has one
  */
 public record Paths(
         LatencyMatrix latency,
@@ -26,7 +25,9 @@ public record Paths(
         podNetworks = Map.copyOf(podNetworks);
     }
 
-    /** Where every gateway answers. */
+    /**
+ * Returns paths on which every gateway is reachable.
+ */
     public static Paths open(LatencyMatrix latency) {
         return new Paths(latency, Map.of(), Map.of());
     }
@@ -46,7 +47,9 @@ public record Paths(
         return new Paths(LatencyMatrix.of(members), unreachable, podNetworks);
     }
 
-    /** Whether pods of one member reach those of the other without its gateway. */
+    /**
+ * Returns true if pods of one member reach pods of the other without a gateway.
+ */
     boolean isFlat(ClusterName from, ClusterName to) {
         String network = podNetworks.get(from);
         return from.equals(to) || (network != null && network.equals(podNetworks.get(to)));

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Keeps which services an address may stand for: its length, the address, and for each report that
- * has it four bytes, the hash of the service's record. For one thread.
+ * Maintains the index from IP addresses to services that answers PTR queries.
+ * 
+ * <p>A record holds the address length, the address, and the four-byte hash of the service's key once for each occurrence of the address in a report. Not thread-safe.
  */
 final class PointerFold {
     private final TableBuilder pointers;
@@ -25,7 +26,9 @@ final class PointerFold {
         this.pointers = new TableBuilder(table);
     }
 
-    /** The hashes behind an address, each once. */
+    /**
+ * Returns the distinct key hashes of the services that use an address.
+ */
     static Set<Integer> find(RecordTable pointers, byte[] address) {
         RecordReader record = pointers.find(key(address));
         Set<Integer> hashes = new TreeSet<>();
@@ -36,10 +39,9 @@ final class PointerFold {
     }
 
     /**
-     * Takes in what a report had and has now. Of a thousand addresses most stay where they are:
-     * only what lies between the first and the last difference is looked at more closely.
-     */
-    @SuppressWarnings("ByteBufferBackingArray") // all of them are wrapped here
+ * Applies the difference between a service's old and new addresses. Skips the common prefix and suffix, because most addresses of a large service do not change.
+ */
+    @SuppressWarnings("ByteBufferBackingArray") // every buffer here wraps a whole array
     void change(int hash, List<byte[]> before, List<byte[]> after) {
         int from = 0;
         int shorter = Math.min(before.size(), after.size());
@@ -72,7 +74,9 @@ final class PointerFold {
         return pointers.build();
     }
 
-    /** Writes a hash so many times more, or less. */
+    /**
+ * Adds {@code delta} occurrences of a hash to an address, or removes them if it is negative.
+ */
     private void change(byte[] address, int hash, int more) {
         byte[] key = key(address);
         RecordReader record = pointers.find(key);

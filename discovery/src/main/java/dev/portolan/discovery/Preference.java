@@ -1,50 +1,60 @@
 package dev.portolan.discovery;
 
 /**
- * What one question brings into the choice of members.
- *
- * @param spill the load from which on a member is left out while others are not, in percent
- * @param turn which of ten equal turns the question has, from 0: a member that starts slowly is in
- *     the answers of the first few only ({@link SlowStart})
- * @param policy who comes first of those that are healthy
+ * The parameters of one DNS query that control which member clusters are selected.
+ * @param spill the load at which a member's traffic spills over to less loaded members
+ * @param turn the query's slot, 0 to 9. Queries are spread evenly over the slots, and a member in {@link SlowStart} appears only in the low ones
+ * @param policy the order among healthy members
  */
 public record Preference(int spill, int turn, Policy policy) {
-    /** Every member that is healthy, whatever its load, and also those that have just begun. */
-    public static final Preference ANY = new Preference(ServiceCatalog.NEVER_OVERLOADED, 0);
+    /**
+ * Selects every healthy member, regardless of load and slow start.
+ */
+    public static final Preference ANY = new Preference(Preference.NEVER_OVERLOADED, 0);
 
-    /** The turn in which everybody is left out that starts slowly. */
-    public static final int LAST_TURN = SlowStart.FULL - 1;
+    /**
+ * The slot that excludes every member in slow start.
+ */
+    public static final int LAST_TURN = SlowStart.FULL - 1; /** A spillover threshold that no load reaches. */ public static final int NEVER_OVERLOADED = 101;
 
-    /** The nearest first. */
+    /**
+ * Creates a preference for the nearest member.
+ */
     public Preference(int spill, int turn) {
         this(spill, turn, Nearest.FIRST);
     }
 
-    /** In which order healthy members are answered, and which of them. */
+    /**
+ * A strategy for ordering and selecting healthy members.
+ */
     public sealed interface Policy {
-        /** Whether an answer depends on {@link Preference#turn}. */
+        /**
+ * Returns true if the answer depends on {@link Preference#turn}.
+ */
         default boolean takesTurns() {
             return this instanceof Room;
         }
     }
 
     /**
-     * The nearest first.
-     *
-     * @param marginMillis those that are farther than the nearest by more than this are left out
-     */
+ * Orders members by latency.
+ * @param marginMillis members whose latency exceeds the lowest by more than this are omitted
+ */
     public record Nearest(double marginMillis) implements Policy {
-        /** Leaves nobody out. */
+        /**
+ * Orders by latency and omits no member.
+ */
         public static final Nearest FIRST = new Nearest(Double.POSITIVE_INFINITY);
     }
 
     /**
-     * One after the other comes first, as often as it has room: ready endpoints times what is free
-     * of the member. The nearest of the others follow.
-     */
+ * Rotates the first position among members in proportion to their ready endpoints times their free capacity. The others follow by latency.
+ */
     public record Room() implements Policy {}
 
-    /** For a question that wants everybody, at any time. */
+    /**
+ * Returns a copy that ignores slow start and the latency margin, as headless services need.
+ */
     Preference ofAll() {
         return new Preference(spill, 0);
     }

@@ -19,16 +19,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The part of a member's MemberService that DNS depends on, and its compact encoding.
- *
- * @param since the revision at which the report came to be, for exports of one age
- * @param exports whether the member has a service of that name itself, and not an import alone
- * @param exportedAt since when the member has an export of its own for it
- * @param servingSince since when it has had ready endpoints, as far as somebody has seen it begin
- * @param gateways whether clients inside members get gateways too
- * @param drained whether it gets no new clients while others can take them
- * @param targetPorts the ports that the pods of a headless service listen on; empty if these are
- *     the service's ports
+ * The part of a MemberService that DNS depends on, and its compact encoding.
+ * @param since the revision that created the report; breaks ties between exports of equal age
+ * @param exports whether the member has the Service itself, not only an import
+ * @param exportedAt the creation time of the member's local ServiceExport, if any
+ * @param servingSince the time at which the service gained ready endpoints, if observed
+ * @param gateways whether clients inside members also get gateway addresses
+ * @param drained whether new clients should go to other members if possible
+ * @param targetPorts the ports that the pods of a headless service listen on; empty if these are the service's ports
  */
 record Report(
         ClusterName cluster,
@@ -54,7 +52,9 @@ record Report(
     private static final int DRAINED = 64;
     private static final int TARGET_PORTS = 128;
 
-    /** By their numbers; any other is written out. */
+    /**
+ * Protocols that are encoded as their index. Any other is encoded as text.
+ */
     private static final List<String> PROTOCOLS = List.of("TCP", "UDP", "SCTP");
 
     // Merging ports and removing duplicate addresses take quadratic time, and happen during a
@@ -131,15 +131,16 @@ record Report(
     }
 
     /**
-     * Since when the member exports the service; empty where it does not.
-     *
-     * @param everywhere since when the federation has an export of this name, if it has one
-     */
+ * Returns the time since which the member exports the service, or empty if it does not.
+ * @param everywhere the creation time of the federation-wide ServiceExport, if any
+ */
     Optional<Instant> exportedSince(Optional<Instant> everywhere) {
         return exports ? ExportConflicts.Export.age(everywhere, exportedAt) : Optional.empty();
     }
 
-    /** Whether both exports are alike in everything that exports can be in conflict about. */
+    /**
+ * Returns true if both exports have the same type, ports and session affinity.
+ */
     boolean servesTheSame(Report other) {
         return headless == other.headless
                 && ports.equals(other.ports)
@@ -163,7 +164,9 @@ record Report(
         return Optional.of(List.copyOf(backed));
     }
 
-    /** To be compared with those of others. */
+    /**
+ * Converts this report to the input of conflict resolution.
+ */
     ExportConflicts.Export export(String service, Instant age) {
         return new ExportConflicts.Export(
                 age,
@@ -189,7 +192,9 @@ record Report(
                         false));
     }
 
-    /** Everything but the cluster, which stands before it. */
+    /**
+ * Encodes all fields except the cluster, which the enclosing record stores.
+ */
     void writeTo(RecordWriter to) {
         to.putByte(
                 (exports ? EXPORTS : 0)
@@ -260,15 +265,16 @@ record Report(
     }
 
     /**
-     * Whether a report that is written here is one of an exporter.
-     *
-     * @param everywhere whether the federation has an export of this name
-     */
+ * Returns true if an encoded report belongs to an exporter.
+ * @param everywhere whether a federation-wide ServiceExport exists
+ */
     static boolean isExported(byte[] written, boolean everywhere) {
         return (written[0] & EXPORTS) != 0 && (everywhere || (written[0] & EXPORTED) != 0);
     }
 
-    /** What names can be asked for by: of imports, and of the endpoints of headless services. */
+    /**
+ * Collects the addresses that get PTR records: import IPs, and the endpoints of a headless service.
+ */
     static void addAddresses(RecordReader written, List<byte[]> to) {
         int flags = written.readByte();
         var _ = written.readNumber();

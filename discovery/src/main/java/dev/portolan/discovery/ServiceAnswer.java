@@ -3,23 +3,25 @@ package dev.portolan.discovery;
 import java.util.List;
 
 /**
- * What a service's name stands for, for one client. Lists are in the order of preference and may be
- * empty.
+ * The result of resolving a service for one client. Lists are in order of preference and may be empty.
  */
 public sealed interface ServiceAnswer {
-    /** The service that answers. */
+    /**
+ * Returns the resolved service.
+ */
     ImportedService service();
 
     /**
-     * Virtual addresses behind which somebody else balances: the client's import, or gateways of
-     * exporting members.
-     */
+ * Load-balanced addresses: the import IPs in the client's cluster, or the gateways of exporting members.
+ */
     record Addresses(ImportedService service, List<String> addresses) implements ServiceAnswer {
         public Addresses {
             addresses = PackedAddresses.copyOf(addresses);
         }
 
-        /** The addresses with 4 or 16 bytes each; names of load balancers are left out. */
+        /**
+ * Returns each address as 4 or 16 bytes, skipping load balancer hostnames.
+ */
         public List<byte[]> bytes() {
             return PackedAddresses.bytesOf(addresses);
         }

@@ -22,12 +22,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Every exported service of the cluster set at one revision, and who may be told what about it.
- * Immutable; share it between threads through one volatile reference.
+ * An immutable snapshot of all exported services at one revision, from which DNS queries are answered. Share it between threads through a volatile reference.
  */
 public final class ServiceCatalog {
-    /** Above everything that a load can be. */
-    public static final int NEVER_OVERLOADED = 101;
+    /**
+ * A spillover threshold that no load reaches.
+ */
+    public static final int NEVER_OVERLOADED = Preference.NEVER_OVERLOADED;
 
     public static final ServiceCatalog EMPTY =
             new ServiceCatalog(
@@ -44,17 +45,16 @@ public final class ServiceCatalog {
     private final List<StoredObject> others;
 
     /**
-     * A name that stands behind an address.
-     *
-     * @param endpoint the endpoint of a headless service; empty for the address of an import
-     * @param member where the address means that: for imports, inside this member only
-     */
+ * A result of a reverse lookup.
+ * @param endpoint the endpoint of a headless service; empty for an import IP
+ * @param member the cluster that the address belongs to; an import IP is valid only inside it
+ */
     public record Pointer(
             ServiceName service, Optional<ClusterEndpoint> endpoint, ClusterName member) {}
 
     /**
-     * @param others the objects that {@code members} and {@code globalNames} are made of
-     */
+ * @param others the stored objects from which {@code members} and {@code globalNames} were built
+ */
     ServiceCatalog(
             Revision revision,
             ServiceTable services,
@@ -68,7 +68,6 @@ public final class ServiceCatalog {
         this.others = others;
     }
 
-    /** The same with other services. */
     ServiceCatalog with(ServiceTable other) {
         return new ServiceCatalog(revision, other, members, globalNames, others);
     }
@@ -81,7 +80,9 @@ public final class ServiceCatalog {
         return others;
     }
 
-    /** Of services as somebody else has resolved them, without names outside of the cluster set. */
+    /**
+ * Creates a catalog from already merged services, without global names.
+ */
     public static ServiceCatalog of(
             Revision revision,
             List<ImportedService> services,
@@ -90,7 +91,9 @@ public final class ServiceCatalog {
         return of(revision, services, networks, Paths.open(latency), SlowStart.NONE, Instant.MAX);
     }
 
-    /** The same where ways may be blocked, at a time at which members may be beginning. */
+    /**
+ * Creates a catalog from already merged services, with the given reachability and slow-start state.
+ */
     public static ServiceCatalog of(
             Revision revision,
             List<ImportedService> services,
@@ -115,105 +118,126 @@ public final class ServiceCatalog {
                 List.of());
     }
 
-    /** The revision of the history that this is the outcome of. */
+    /**
+ * Returns the store revision that this catalog reflects.
+ */
     public Revision revision() {
         return revision;
     }
 
-    /** How many services there are. */
+    /**
+ * Returns the number of exported services.
+ */
     public int size() {
         return services.size();
     }
 
-    /** Made of what the members report, anew for each call. */
+    /**
+ * Looks up a service. Each call decodes and merges the members' reports again.
+ */
     public Optional<ImportedService> find(ServiceName name) {
         return services.find(name, members);
     }
 
-    /** Calls {@code use} with each service, in no order. */
+    /**
+ * Visits every service, in no particular order.
+ */
     public void forEach(Consumer<ImportedService> use) {
         services.forEachName(name -> find(name).ifPresent(use));
     }
 
     /**
-     * The revision of the last change of a service; 0 where there is none. While it stays the same,
-     * in catalogues that are {@link #isAkinTo akin}, so do all answers about the service.
-     */
+ * Returns the revision of a service's last change, or 0 if it is unknown. Among {@link #isAkinTo compatible} catalogs, the same revision means the same answers.
+ */
     public long changed(ServiceName name) {
         return services.changed(name);
     }
 
     /**
-     * Whether a service is known not to have changed since a catalogue of that revision, which is
-     * {@link #isAkinTo akin}. Costs less than {@link #changed}, and says no now and then where it
-     * has not.
-     */
+ * Returns true if a service is certainly unchanged since a {@link #isAkinTo compatible} catalog of that revision. Cheaper than {@link #changed}, but a hash collision can yield false for an unchanged service.
+ */
     public boolean isSameSince(ServiceName name, long revision) {
         return isSameSince(part(name), revision);
     }
 
-    /** The part of all names that a service is in, for {@link #isSameSince(int, long)}. */
+    /**
+ * Returns a service's hash bucket for {@link #isSameSince(int, long)}.
+ */
     public static int part(ServiceName name) {
         return ChangeMarks.part(name);
     }
 
-    /** As above, for whoever keeps the part and not the name. */
+    /**
+ * Returns true if no service in the bucket has changed after the revision.
+ */
     public boolean isSameSince(int part, long revision) {
         return services.marks().isSameSince(part, revision);
     }
 
-    /** Whether both are of one run of changes, and know the same of the members. */
-    @SuppressWarnings("ReferenceEquality") // equal ones of another run are not followed
+    /**
+ * Returns true if both catalogs come from the same builder and have the same member state, so that cached answers for unchanged services stay valid.
+ */
+    @SuppressWarnings("ReferenceEquality") // a tracker sees only the changes of its own builder
     public boolean isAkinTo(ServiceCatalog other) {
         return services.marks().equals(other.services.marks()) && members.equals(other.members);
     }
 
-    /** Whether an answer may depend on the question's turn ({@link Preference#turn}). */
+    /**
+ * Returns true if slow start may make answers depend on {@link Preference#turn}.
+ */
     public boolean isAnybodyStarting() {
         return members.isAnybodyStarting();
     }
 
-    /** Those outside of the cluster set. */
+    /**
+ * Returns the DNS names outside {@code clusterset.local}.
+ */
     public GlobalNames globalNames() {
         return globalNames;
     }
 
-    /** Whether a namespace has an exported service. */
+    /**
+ * Returns true if the namespace has an exported service.
+ */
     public boolean hasNamespace(Namespace namespace) {
         return services.namespaces().contains(namespace);
     }
 
-    /** The member's network that an address is in, if it is in one. */
+    /**
+ * Returns the member network that contains a client address, if any.
+ */
     public Optional<ClientNetworks.Found> locate(byte[] address) {
         return members.networks().locate(address);
     }
 
     /**
-     * What a service stands for, seen from a client: its import inside the client's member, the
-     * ready endpoints of a headless one, or the gateways of the members that export it, the best
-     * first. A member that has no import address yet is given gateways. Empty where there is no
-     * such service.
-     */
+ * Resolves a service for a client, or returns empty if it does not exist.
+ * 
+ * <p>A headless service resolves to its ready endpoints. For other services, a client inside a member gets the local import IP, if one is allocated. All other clients get the exporters' gateways, best first.
+ */
     public Optional<ServiceAnswer> resolve(ServiceName name, ClientLocation client) {
         return resolve(name, client, Preference.ANY);
     }
 
-    /** The same for one question. */
+    /**
+ * Resolves a service with the routing parameters of one query.
+ */
     public Optional<ServiceAnswer> resolve(
             ServiceName name, ClientLocation client, Preference preference) {
         return find(name).map(service -> answer(service, client, preference));
     }
 
     /**
-     * The exporters of a service in the order in which a client at this place would be sent to
-     * them, with reasons.
-     */
+ * Returns a service's exporters, evaluated for a client, best first.
+ */
     public List<EndpointPicker.Candidate> candidates(
             ImportedService service, ClientLocation client, Preference preference) {
         return EndpointPicker.order(service, client.origin(), members.paths(), preference);
     }
 
-    /** As above, of the members that a global name may be answered with. */
+    /**
+ * Returns the exporters that a GlobalName allows, evaluated for a client, best first.
+ */
     public List<EndpointPicker.Candidate> candidates(
             GlobalName name, ClientLocation client, Preference preference) {
         Set<ClusterName> members =
@@ -227,9 +251,8 @@ public final class ServiceCatalog {
     }
 
     /**
-     * The names behind an address as this client may see it: imports of its own member, and
-     * endpoints of headless services.
-     */
+ * Returns the PTR targets of an address that the client may see: imports in its own cluster, and endpoints of headless services.
+ */
     public List<Pointer> pointers(byte[] address, ClientLocation client) {
         List<Pointer> visible = new ArrayList<>();
         for (ImportedService service : services.behind(address, members)) {
@@ -285,7 +308,9 @@ public final class ServiceCatalog {
         return new ServiceAnswer.Addresses(service, gateways);
     }
 
-    /** For a client in a member: pods in other networks are reached through their gateways. */
+    /**
+ * For a client inside a member, replaces pods in other pod networks with their gateways.
+ */
     private ImportedService reachable(ImportedService service, ClientLocation client) {
         return client instanceof ClientLocation.InMember in
                 ? service.with(exporter ->
@@ -311,7 +336,9 @@ public final class ServiceCatalog {
         return ready;
     }
 
-    /** The ready endpoints of one member behind a service, of either type. */
+    /**
+ * Returns an exporter's ready endpoints, whether or not the service is headless.
+ */
     public static List<ClusterEndpoint> readyEndpoints(Exporter exporter) {
         List<ClusterEndpoint> ready = new ArrayList<>();
         addReady(exporter, 0, ready);

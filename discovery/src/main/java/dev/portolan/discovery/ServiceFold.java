@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Folds exports and reports into a {@link ServiceTable}. A change costs the service's own record,
- * its neighbours in the page, and the addresses that come or go. For one thread.
+ * Applies exports and member reports incrementally to a {@link ServiceTable}. A change copies only the page with the service's record, and the reverse index pages of added or removed addresses. Not thread-safe.
  */
 final class ServiceFold {
     private final ChangeMarks marks = new ChangeMarks();
@@ -25,13 +24,17 @@ final class ServiceFold {
     private final List<ClusterName> clusters;
     private final Map<String, Integer> numbers = new HashMap<>();
 
-    /** How many services can be found in each. */
+    /**
+ * The number of exported services in each namespace.
+ */
     private final Map<Namespace, Integer> namespaces = new HashMap<>();
 
     private final RecordWriter writer = new RecordWriter();
     private int size;
 
-    /** Goes on from a table. */
+    /**
+ * Creates a builder that starts with the table's contents.
+ */
     ServiceFold(ServiceTable table) {
         this.services = new TableBuilder(table.services());
         this.pointers = new PointerFold(table.pointers());
@@ -44,20 +47,20 @@ final class ServiceFold {
     }
 
     /**
-     * What is known of one service.
-     *
-     * @param changed the revision of the last change
-     * @param exported as {@link ServiceTable} has it
-     * @param reports in the order of their clusters' names
-     */
+ * The parsed record of one service.
+ * @param exported the result of {@link ServiceTable#exported}, or 0 without a federation-wide export
+ * @param reports sorted by cluster name
+ */
     private record Known(long changed, long exported, List<Written> reports) {
         boolean isFound() {
             return reports.stream().anyMatch(one -> one.isExported(exported != 0));
         }
     }
 
-    /** A report as it stands in the record. */
-    @SuppressWarnings("ArrayRecordComponent") // is compared by isSame alone
+    /**
+ * A member's report in encoded form, with the index of its cluster.
+ */
+    @SuppressWarnings("ArrayRecordComponent") // compared only by contentEquals
     private record Written(int cluster, byte[] bytes) {
         boolean isExported(boolean everywhere) {
             return Report.isExported(bytes, everywhere);
@@ -68,7 +71,9 @@ final class ServiceFold {
         }
     }
 
-    /** The federation has an export of this name since then. */
+    /**
+ * Records a federation-wide ServiceExport and its creation time.
+ */
     void export(ServiceName service, Instant since, Revision revision) {
         Known before = known(service);
         replace(service, before, revision, ServiceTable.exported(since), before.reports());
@@ -180,7 +185,9 @@ final class ServiceFold {
         }
     }
 
-    /** Those of the reports that {@code others} do not have in the same words. */
+    /**
+ * Returns the PTR addresses of the reports that have no identical copy in {@code others}.
+ */
     private static List<byte[]> addresses(List<Written> reports, List<Written> others) {
         List<byte[]> addresses = new ArrayList<>();
         for (Written report : reports) {

@@ -5,8 +5,7 @@ import dev.portolan.model.resource.Namespace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names a service of the cluster set. The same namespace and name mean the same service in every
- * member (KEP-1645).
+ * The name of a multi-cluster service. The same namespace and name identify the same service in every member cluster (KEP-1645).
  */
 public record ServiceName(Namespace namespace, String name) implements Comparable<ServiceName> {
     public static ServiceName of(String namespace, String name) {
@@ -14,9 +13,8 @@ public record ServiceName(Namespace namespace, String name) implements Comparabl
     }
 
     /**
-     * Written out, as for all that a name server compares from its first question on: it is
-     * compiled sooner.
-     */
+ * Hand-written because every query calls it, and the JIT compiles it sooner than a record's generated method.
+ */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ServiceName service

@@ -19,19 +19,20 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * All services that members report, in few bytes each; a service is made of them when somebody asks
- * for it. Immutable.
- *
+ * Compact storage for all services that member clusters report. A service is decoded on lookup.
+ * Immutable, except for the shared change tracker.
+ * 
  * <pre>
- * services: namespace, name | revision of the last change, age of the export, then each report:
- *                             number of the cluster, length, {@link Report}
- * pointers: see {@link PointerFold}
+ * key:   namespace, name
+ * value: revision of the last change, export time,
+ *        then for each member: cluster index, length, {@link Report}
  * </pre>
- *
- * @param marks of all changes in one run of them, up to this one and beyond
- * @param size how many services can be found: those that are exported, and that a member has
- * @param clusters the names that reports have numbers of
- * @param namespaces those of services that can be found
+ * 
+ * @param marks shared by all tables of one builder, so it also reflects later changes
+ * @param pointers maps addresses to services; see {@link PointerFold}
+ * @param size the number of services with at least one exporter
+ * @param clusters cluster names by the index that records use
+ * @param namespaces the namespaces that have a service with an exporter
  */
 record ServiceTable(
         ChangeMarks marks,
@@ -54,12 +55,14 @@ record ServiceTable(
         namespaces = Set.copyOf(namespaces);
     }
 
-    /** What a service's record begins with. */
+    /**
+ * Returns a service's record key: namespace and name, each preceded by its length.
+ */
     static byte[] key(ServiceName service) {
         byte[] namespace = service.namespace().name().getBytes(StandardCharsets.UTF_8);
         byte[] name = service.name().getBytes(StandardCharsets.UTF_8);
         if (namespace.length > 255 || name.length > 255) {
-            throw new IllegalArgumentException("longer than a name can be: " + service);
+            throw new IllegalArgumentException("service name or namespace is longer than 255 bytes: " + service);
         }
         byte[] key = new byte[2 + namespace.length + name.length];
         key[0] = (byte) namespace.length;
@@ -69,7 +72,9 @@ record ServiceTable(
         return key;
     }
 
-    /** How it is written since when the federation has an export; 0 stands for none. */
+    /**
+ * Encodes the creation time of a federation-wide export as a positive number; 0 is reserved for no export.
+ */
     static long exported(Instant since) {
         return 1 + Math.max(0, since.toEpochMilli());
     }
@@ -93,13 +98,17 @@ record ServiceTable(
         return found == null ? Optional.empty() : service(name, found, members);
     }
 
-    /** The revision of the last change of a service, or 0 where there is none. */
+    /**
+ * Returns the revision of a service's last change, or 0 if it is unknown.
+ */
     long changed(ServiceName name) {
         RecordReader found = services.find(key(name));
         return found == null ? 0 : found.readNumber();
     }
 
-    /** The names of those that can be found, in no order. */
+    /**
+ * Visits the name of every service that has an exporter, in no particular order.
+ */
     void forEachName(Consumer<ServiceName> use) {
         services.forEach(record -> {
             ServiceName name = readKey(record);
@@ -116,7 +125,9 @@ record ServiceTable(
         });
     }
 
-    /** The services with a report that has this address, be it of an endpoint that is not ready. */
+    /**
+ * Returns the services whose reports contain the address, including endpoints that are not ready.
+ */
     List<ImportedService> behind(byte[] address, MemberView members) {
         List<ImportedService> behind = new ArrayList<>();
         for (int hash : PointerFold.find(pointers, address)) {
@@ -127,7 +138,6 @@ record ServiceTable(
         return behind;
     }
 
-    /** That of the last change. */
     static void skipRevision(RecordReader record) {
         var _ = record.readNumber();
     }
@@ -194,7 +204,9 @@ record ServiceTable(
                 resolution.conflicts());
     }
 
-    /** Most often all say the same. */
+    /**
+ * Resolves conflicts between exports, with a fast path for the usual case that all agree.
+ */
     private static ExportConflicts.Resolution resolve(
             ServiceName name, Optional<Instant> everywhere, List<Report> exporting) {
         Report first = exporting.getFirst();

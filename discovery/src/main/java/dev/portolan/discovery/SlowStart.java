@@ -6,15 +6,15 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * How a member takes up the traffic of a service that it has just begun, or begun again, to serve:
- * a tenth of the answers at first, then more in equal steps, so that it is not overrun. This is so
- * only where another member had long served when it began: there is nobody else to spread the
- * clients over at the start of everything. Pure.
- *
- * @param length until a member gets all the answers that it should; zero for at once
+ * The traffic ramp for a member cluster that starts or resumes serving. The member appears in a tenth of the DNS answers at first, then in more in equal steps, so that it is not overwhelmed.
+ * 
+ * <p>The ramp applies only if another member had finished its own ramp by then and can take the remaining clients.
+ * @param length the time to reach the full share; zero disables slow start
  */
 public record SlowStart(Duration length) {
-    /** The share of a member that is not, or no longer, starting: all tenths of the answers. */
+    /**
+ * The share of a member that is not in slow start, in tenths.
+ */
     public static final int FULL = 10;
 
     public static final SlowStart DEFAULT = new SlowStart(Duration.ofSeconds(30));
@@ -27,11 +27,10 @@ public record SlowStart(Duration length) {
     }
 
     /**
-     * In how many of ten answers a member may be.
-     *
-     * @param began when it began to serve; empty where that is long ago
-     * @param all when each member that serves began, this one among them
-     */
+ * Returns the number of answers out of ten that may include a member.
+ * @param began the time it started serving; empty if long ago
+ * @param all the start times of all serving members, including this one
+ */
     int share(Optional<Instant> began, Collection<Optional<Instant>> all, Instant now) {
         if (began.isEmpty() || length.isZero() || !hadSettled(all, began.get())) {
             return FULL;
@@ -42,13 +41,17 @@ public record SlowStart(Duration length) {
         return 1 + (int) steps(began.get(), now);
     }
 
-    /** When a share grows next: the end of the step that {@code now} is in. */
+    /**
+ * Returns the time at which the share next increases.
+ */
     Instant nextStep(Instant began, Instant now) {
         long millis = (steps(began, now) + 1) * length.toMillis();
         return began.plusMillis((millis + FULL - 2) / (FULL - 1));
     }
 
-    /** Those that are over. None while the clock here is behind that of who saw it begin. */
+    /**
+ * Returns 0 if clock skew puts the start in the future.
+ */
     private long steps(Instant began, Instant now) {
         long served = Math.max(0, Duration.between(began, now).toMillis());
         return served * (FULL - 1) / length.toMillis();

@@ -1,8 +1,7 @@
 /**
- * Which addresses a name stands for, seen from where: exports and their conflicts, health,
- * distance. Pure: values in, values out. {@link dev.portolan.discovery.ServiceCatalog} is the whole
- * of it at one revision, {@link dev.portolan.discovery.CatalogBuilder} makes it from stored
- * objects, {@link dev.portolan.discovery.EndpointPicker} puts the exporting members in order.
+ * Multi-cluster service discovery: resolves a service name to addresses for a client, using exports, health and latency. The module does no I/O and reads no clock.
+ * 
+ * <p>{@code CatalogBuilder} turns stored objects into a {@code ServiceCatalog}, the immutable state at one revision. {@code ExporterSelector} orders the member clusters that export a service.
  */
 @NullMarked
 package dev.portolan.discovery;

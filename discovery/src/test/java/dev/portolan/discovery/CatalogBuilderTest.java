@@ -207,7 +207,7 @@ class CatalogBuilderTest {
 
         assertThat(shares(back)).containsExactly(1, SlowStart.FULL);
         assertThat(slow.nextStep()).contains(back.plusSeconds(10));
-        assertThat(shares(back.plusSeconds(9))).as("not yet").containsExactly(1, SlowStart.FULL);
+        assertThat(shares(back.plusSeconds(9))).as("before the first step ends").containsExactly(1, SlowStart.FULL);
         assertThat(shares(back.plusSeconds(10))).containsExactly(2, SlowStart.FULL);
         assertThat(shares(back.plusSeconds(55))).containsExactly(6, SlowStart.FULL);
         assertThat(slow.nextStep()).contains(back.plusSeconds(60));
@@ -249,7 +249,9 @@ class CatalogBuilderTest {
                 "\"clusterIps\":[\"10.41.0.9\"],\"endpoints\":[{\"address\":\"10.1.0.1\",\"ready\":true}]");
     }
 
-    /** Whatever comes first: the newest state of each object is what counts. */
+    /**
+ * Applies the changes in random order, then replays them.
+ */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void anOlderChangeNeverTakesThePlaceOfANewerOne(long seed) {

@@ -33,7 +33,9 @@ class EndpointPickerTest {
 
     private static final Paths OPEN = Paths.open(LATENCY);
 
-    /** From {@code dub} there is no way to {@code fra}. */
+    /**
+ * {@code fra} is unreachable from {@code dub}.
+ */
     private static final Paths CUT =
             new Paths(
                     LATENCY,
@@ -142,11 +144,11 @@ class EndpointPickerTest {
                 .extracting(Candidate::reason)
                 .containsExactly(
                         "210 ms away, 1 of 1 endpoints ready",
-                        "left out: 85% of the member is taken, 0 ms away",
+                        "left out: overloaded at 85% utilization, 0 ms away",
                         "left out: the member is drained, 25 ms away");
         assertThat(order(service, FROM_DUB, OPEN, new Preference(70, 0)))
                 .extracting(Candidate::chosen)
-                .as("overloaded both")
+                .as("both dub and tyo are overloaded")
                 .containsExactly(true, true, false);
     }
 
@@ -225,13 +227,13 @@ class EndpointPickerTest {
 
         for (int turn = 0; turn <= Preference.LAST_TURN; turn++) {
             assertThat(order(service, FROM_DUB, OPEN, new Preference(101, turn)))
-                    .as("turn %d", turn)
+                    .as("slot %d", turn)
                     .filteredOn(Candidate::chosen)
                     .extracting(candidate -> candidate.cluster().value())
                     .isEqualTo(turn < 3 ? List.of("fra", "tyo") : List.of("tyo"));
         }
         assertThat(order(service, FROM_DUB, OPEN, new Preference(101, 9)).getLast().reason())
-                .isEqualTo("left out: it has just begun and is in 3 of 10 answers, 25 ms away");
+                .isEqualTo("left out: in slow start, included in 3 of 10 answers, 25 ms away");
     }
 
     private static List<Candidate> order(ImportedService service, Optional<ClusterName> origin) {

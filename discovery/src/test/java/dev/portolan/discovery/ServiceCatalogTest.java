@@ -112,7 +112,7 @@ class ServiceCatalogTest {
                 .extracting(ClusterEndpoint::address)
                 .containsExactlyInAnyOrder("10.140.3.0", "10.140.6.0", "10.140.6.1", "127.20.3.10");
         assertThat(answer.service().exporters().getLast().endpoints())
-                .as("the names of its endpoints are those that are answered")
+                .as("endpoint names also refer to the gateway")
                 .extracting(Endpoint::address)
                 .containsExactly("127.20.3.10");
     }

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A service of the cluster set in the words of the tests. */
+/**
+ * A test builder for a multi-cluster service in the namespace {@code boutique}.
+ */
 final class ServiceFixture {
     static final ServicePort HTTP = new ServicePort("http", "TCP", 80);
 
@@ -34,16 +36,17 @@ final class ServiceFixture {
     }
 
     /**
-     * Exported by a member with {@code ready} of {@code all} endpoints ready, reachable at {@code
-     * gateway}.
-     */
+ * Adds an exporter with {@code ready} of {@code total} endpoints ready. An empty {@code gateway} means none.
+ */
     ServiceFixture exportedBy(
             String cluster, boolean memberReady, int ready, int all, String gateway) {
         return exportedBy(
                 cluster, memberReady ? Availability.READY : Availability.LOST, ready, all, gateway);
     }
 
-    /** Exported with one endpoint, which is ready. */
+    /**
+ * Adds an exporter with one ready endpoint.
+ */
     ServiceFixture exportedBy(String cluster, Availability member, String gateway) {
         return exportedBy(cluster, member, 1, 1, gateway);
     }
@@ -66,12 +69,16 @@ final class ServiceFixture {
         return this;
     }
 
-    /** The exporter named last is in this many of ten answers. */
+    /**
+ * Puts the most recently added exporter in slow start.
+ */
     ServiceFixture startingWith(int share) {
         return lastWith(share, false);
     }
 
-    /** The exporter named last is to lose the clients of this service. */
+    /**
+ * Drains the service in the most recently added exporter.
+ */
     ServiceFixture drainedThere() {
         return lastWith(SlowStart.FULL, true);
     }

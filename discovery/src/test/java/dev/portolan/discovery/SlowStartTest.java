@@ -16,7 +16,9 @@ class SlowStartTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final SlowStart SLOW = new SlowStart(Duration.ofSeconds(30));
 
-    /** One member begins at second 100; the other one began earlier; empty: long ago. */
+    /**
+ * The member starts at second 100. Columns: the other member's start (empty for long ago), the current second, the expected share.
+ */
     @ParameterizedTest
     @CsvSource({
         ",       100,     1",

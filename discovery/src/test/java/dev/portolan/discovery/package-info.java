@@ -1,4 +1,6 @@
-/** Tests of discovery's rules. */
+/**
+ * Tests of service discovery.
+ */
 @NullMarked
 package dev.portolan.discovery;
 

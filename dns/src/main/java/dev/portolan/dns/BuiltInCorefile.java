@@ -7,13 +7,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The Corefile that is used if the settings name none. It serves the names of the cluster set,
- * GlobalNames, health, readiness and metrics.
- *
- * @param listen for DNS, UDP and TCP
- * @param health for {@code /health}
- * @param ready for {@code /ready}
- * @param metrics for {@code /metrics}
+ * The default Corefile, used if the settings specify none. Serves {@code clusterset.local}, GlobalNames, health, readiness and metrics.
+ * @param listen the address for DNS over UDP and TCP
+ * @param health the address for {@code /health}
+ * @param ready the address for {@code /ready}
+ * @param metrics the address for {@code /metrics}
  */
 public record BuiltInCorefile(HostPort listen, HostPort health, HostPort ready, HostPort metrics) {
     /**

@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Reads the Corefile again from time to time and takes up what has changed in it, imports and
- * variables included. One that cannot be served is logged and left alone: the old one stays in
- * force.
+ * A background task that polls the Corefile and applies changes, including changes to imported files and variables. If the new Corefile is invalid, the error is logged and the old configuration stays active.
  */
 final class CorefileWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CorefileWatch.class);
@@ -44,12 +42,14 @@ final class CorefileWatch implements AutoCloseable {
         this.random = random;
         this.failures =
                 Counter.builder("coredns_reload_failed")
-                        .description("Changed Corefiles that could not be served.")
+                        .description("Number of failed Corefile reloads.")
                         .register(registry);
         this.thread = Thread.ofVirtual().name("dns-reload").unstarted(this::run);
     }
 
-    /** Starts to watch; empty where the Corefile is not a file or has no {@code reload}. */
+    /**
+ * Starts polling. Returns empty if the Corefile did not come from a file or has no {@code reload} directive.
+ */
     static Optional<CorefileWatch> start(
             Corefile corefile,
             RunningServer server,
@@ -91,7 +91,9 @@ final class CorefileWatch implements AutoCloseable {
         return reload.interval().plusMillis(jitter == 0 ? 0 : random.nextLong(-jitter, jitter + 1));
     }
 
-    /** Takes up the file if it says something else than when it was last tried. */
+    /**
+ * Applies the Corefile if its digest differs from that of the last attempt.
+ */
     void look() {
         try {
             Corefile read = Corefile.read(path);

@@ -8,14 +8,12 @@ import dev.portolan.model.cluster.ClusterName;
 import java.util.Optional;
 
 /**
- * What a Corefile does not say.
- *
- * @param dnsPort for server blocks whose key names none
- * @param host to listen on in server blocks without {@code bind}; empty for all addresses
- * @param near the member whose measured latencies stand for clients that are inside no member, if
- *     there is one: the member that this node runs beside
- * @param udp how UDP is guarded against queries with a false sender
- * @param slowStart how a member takes up traffic that has just come back, or just begun to serve
+ * The DNS server settings that are not part of the Corefile.
+ * @param dnsPort the port for server blocks whose key has none
+ * @param host the listen address for server blocks without {@code bind}; empty for all addresses
+ * @param near the member cluster closest to this node, if any; its measured latencies apply to clients outside all members
+ * @param udp the protection against UDP queries with a spoofed source address
+ * @param slowStart the traffic ramp-up for a member cluster that has just recovered or started to serve
  */
 public record DnsOptions(
         int dnsPort,
@@ -25,12 +23,16 @@ public record DnsOptions(
         SlowStart slowStart) {
     public static final DnsOptions DEFAULT = new DnsOptions(53, "", Optional.empty());
 
-    /** UDP as CoreDNS has it. */
+    /**
+ * Creates options without UDP protection, as in CoreDNS.
+ */
     public DnsOptions(int dnsPort, String host, Optional<ClusterName> near) {
         this(dnsPort, host, near, UdpSettings.DEFAULT);
     }
 
-    /** With the usual slow start. */
+    /**
+ * Creates options with the default slow start.
+ */
     public DnsOptions(int dnsPort, String host, Optional<ClusterName> near, UdpSettings udp) {
         this(dnsPort, host, near, udp, SlowStart.DEFAULT);
     }

@@ -27,8 +27,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * A name server that does what a Corefile says, over this node's own copy of the federation's
- * state. It goes on answering from its last catalogue whatever happens to the rest.
+ * The entry point of the DNS server. Serves a Corefile from this node's copy of the federation's state, and keeps answering from the last service catalog if the control cluster is unavailable.
  */
 public final class DnsServer implements AutoCloseable {
     private final RunningServer server;
@@ -42,14 +41,10 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Opens all listeners and begins to follow the store. Names of the cluster set answer SERVFAIL
-     * until the store has been read once. Where the Corefile has {@code reload} and came from a
-     * file, changes of the file are taken up.
-     *
-     * @throws dev.portolan.dns.corefile.CorefileException with everything that is wrong with the
-     *     Corefile
-     * @throws IOException naming the address that cannot be bound
-     */
+ * Opens all listeners and starts to watch the store. Cluster set queries get SERVFAIL until the store has been read once. A Corefile that came from a file and has the {@code reload} directive is reloaded when it changes.
+ * @throws dev.portolan.dns.corefile.CorefileException with all errors in the Corefile
+ * @throws IOException if an address cannot be bound
+ */
     public static DnsServer start(
             DnsOptions options,
             Corefile corefile,
@@ -61,7 +56,9 @@ public final class DnsServer implements AutoCloseable {
         return start(options, corefile, CatalogObjects.in(store), registry, clock, random);
     }
 
-    /** The same, with a catalogue of objects from elsewhere. */
+    /**
+ * Starts a server that builds its service catalog from {@code objects} instead of a local store.
+ */
     public static DnsServer start(
             DnsOptions options,
             Corefile corefile,
@@ -73,7 +70,9 @@ public final class DnsServer implements AutoCloseable {
         return start(options, corefile, objects, KubernetesSource.NONE, registry, clock, random);
     }
 
-    /** The same, with the clusters that the plugin {@code kubernetes} has names of. */
+    /**
+ * Starts a server whose {@code kubernetes} plugin reads its objects from {@code clusters}.
+ */
     public static DnsServer start(
             DnsOptions options,
             Corefile corefile,
@@ -98,7 +97,9 @@ public final class DnsServer implements AutoCloseable {
         }
     }
 
-    /** Everything that is wrong with a Corefile; empty where it can be served. Opens nothing. */
+    /**
+ * Validates a Corefile without opening sockets. Returns all errors, or an empty list if it is valid.
+ */
     public static List<Problem> check(Corefile corefile, DnsOptions options) {
         var services =
                 new Services(
@@ -110,7 +111,9 @@ public final class DnsServer implements AutoCloseable {
         return RunningServer.check(corefile, services, options.dnsPort());
     }
 
-    /** Where DNS is served, by the label of the listener: {@code dns://:53}, {@code tls://:853}. */
+    /**
+ * Returns the bound addresses by listener label, such as {@code dns://:53} or {@code tls://:853}.
+ */
     public Map<String, InetSocketAddress> addresses() {
         return server.bound().entrySet().stream()
                 .collect(
@@ -118,17 +121,18 @@ public final class DnsServer implements AutoCloseable {
                                 e -> e.getKey().toString(), Map.Entry::getValue));
     }
 
-    /** What is served where, a line for each zone: {@code example.org.:53 on 192.0.2.1}. */
+    /**
+ * Returns the startup banner, with one line per zone: {@code example.org.:53 on 192.0.2.1}.
+ */
     public String banner() {
         return server.banner();
     }
 
     /**
-     * What a listener answers, without its sockets.
-     *
-     * @param listener as {@link #addresses} labels it
-     * @throws IllegalArgumentException when there is none
-     */
+ * Returns a responder that answers like the given listener but bypasses its sockets.
+ * @param listener a key of {@link #addresses}
+ * @throws IllegalArgumentException if there is no such listener
+ */
     public PacketAnswers packets(String listener) {
         return server.bound().keySet().stream()
                 .filter(address -> address.toString().equals(listener))
@@ -138,32 +142,36 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Where the pages of {@code health}, {@code ready} and {@code prometheus} are served, by the
-     * plugin's name.
-     */
+ * Returns the HTTP addresses of {@code health}, {@code ready} and {@code prometheus} by plugin name.
+ */
     public Map<String, InetSocketAddress> pages() {
         return server.pages();
     }
 
-    /** The catalogue that is answered from: for explain, and to see how far this node is. */
+    /**
+ * Returns the service catalog in use, to explain answers or to check this node's revision.
+ */
     public CatalogSource catalog() {
         return feed;
     }
 
     /**
-     * Whether the Corefile in force has names of the federation. Without any nobody needs to be
-     * followed.
-     */
+ * Returns true if the active Corefile serves federation records. If not, the control cluster need not be watched.
+ */
     public boolean isFederated() {
         return server.parts().isFederated();
     }
 
-    /** The plugins that are not ready, by name; empty when all are. */
+    /**
+ * Returns the names of the plugins that are not ready.
+ */
     public List<String> unready() {
         return server.parts().unready();
     }
 
-    /** Stops answering, after the Corefile's lame duck time. */
+    /**
+ * Stops the server after the Corefile's {@code lameduck} period.
+ */
     @Override
     public void close() {
         watch.ifPresent(CorefileWatch::close);
@@ -174,10 +182,10 @@ public final class DnsServer implements AutoCloseable {
     private static void describe(
             PrometheusMeterRegistry registry, CatalogFeed feed, RunningServer server) {
         Gauge.builder("portolan_dns_catalog_revision", feed, DnsServer::revision)
-                .description("The revision of the catalogue that is answered from.")
+                .description("Revision of the service catalog in use.")
                 .register(registry);
         Gauge.builder("portolan_dns_catalog_services", feed, DnsServer::services)
-                .description("Exported services in the catalogue that is answered from.")
+                .description("Number of exported services in the service catalog.")
                 .register(registry);
         Gauge.builder(
                         "portolan_dns_catalog_stale_seconds",
@@ -186,8 +194,7 @@ public final class DnsServer implements AutoCloseable {
                                         ? feed.staleness().toMillis() / 1000.0
                                         : 0)
                 .description(
-                        "For how long no quorum has confirmed the catalogue; 0 while one does, or"
-                                + " nobody asks for it.")
+                        "Time since a quorum last confirmed the service catalog; 0 if it is current or the Corefile does not use it.")
                 .register(registry);
     }
 

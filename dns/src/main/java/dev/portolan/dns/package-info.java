@@ -1,7 +1,5 @@
 /**
- * A name server that speaks CoreDNS's configuration: the wire, the Corefile, and the chain of
- * plugins that a question passes through. It answers from this process's own copy of the state and
- * keeps answering when nothing else can be reached.
+ * A DNS server that is configured by a CoreDNS Corefile. The subpackages contain the wire format, the Corefile parser, the listeners and the plugin chain. The server answers from a local copy of the state, so it keeps working when the rest of the federation is unreachable.
  */
 @NullMarked
 package dev.portolan.dns;

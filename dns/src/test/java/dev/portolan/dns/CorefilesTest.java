@@ -20,7 +20,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Whole Corefiles: those that people run, and what is said about the faults in one. */
+/**
+ * Tests the validation of complete Corefiles, both real-world and invalid ones.
+ */
 class CorefilesTest {
     static boolean corefilesAreThere() {
         return Cases.shared("data/corefiles").isPresent();
@@ -34,16 +36,16 @@ class CorefilesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("corefiles")
-    @EnabledIf("corefilesAreThere")
+    @EnabledIf("corefilesAvailable")
     void corefilesThatPeopleRunAreRead(Path file) throws IOException {
         String text = Files.readString(file);
         if (isTemplate(text)) {
-            // A template of another program: it has to be filled in before it is a Corefile.
+            // Not a Corefile yet: another tool must fill in the placeholders.
             assertThat(text).containsAnyOf("__PILLAR__", "{{", "CLUSTER_DOMAIN");
             return;
         }
         if (text.contains("k8s_crd")) {
-            // The plugin of a third party stands in a snippet that no block of this file imports.
+            // This third-party plugin appears only in a snippet that no block imports.
             assertThat(Corefile.read(file).blocks()).isNotEmpty();
             return;
         }

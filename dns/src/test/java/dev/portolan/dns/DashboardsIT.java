@@ -25,9 +25,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The dashboard that CoreDNS's users have in Grafana, over the metrics of this server. */
+/**
+ * Checks that a Grafana dashboard for CoreDNS works with this server's metrics.
+ */
 @Timeout(120)
-@EnabledIf("dashboardIsThere")
+@EnabledIf("dashboardAvailable")
 class DashboardsIT {
     private static final String COREFILE =
             """
@@ -70,7 +72,9 @@ class DashboardsIT {
         }
     }
 
-    /** Rates take traffic between two looks at the counters. */
+    /**
+ * Generates traffic, because a rate needs the counters to change between two scrapes.
+ */
     private static void ask(int port) throws Exception {
         assertThat(Tool.dig(port, "+dnssec", "+short", "www.example.org"))
                 .containsExactly("192.0.2.1");
@@ -78,7 +82,9 @@ class DashboardsIT {
                 .containsExactly("192.0.2.1");
     }
 
-    /** What the panels ask, for all jobs, clusters and instances. */
+    /**
+ * Returns the PromQL queries of all panels, matching every job, cluster and instance.
+ */
     private static List<String> questions() throws IOException {
         JsonNode dashboard =
                 new ObjectMapper()

@@ -29,7 +29,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The server as dig sees it. */
+/**
+ * Tests cluster set DNS end to end with {@code dig}.
+ */
 @Timeout(60)
 class DigIT {
     private static final String COREFILE =

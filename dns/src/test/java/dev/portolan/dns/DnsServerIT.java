@@ -34,7 +34,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Servers over real sockets: start, the change of a Corefile, and one server that asks another. */
+/**
+ * Tests startup, Corefile reloads and forwarding over real sockets.
+ */
 @Timeout(60)
 class DnsServerIT {
     @TempDir Path folder;

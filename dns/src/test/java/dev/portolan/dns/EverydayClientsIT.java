@@ -29,8 +29,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * The server as programs see it that nobody has written for it: libc, nslookup, dnsperf,
- * Prometheus.
+ * Tests the server with unmodified clients: libc, nslookup, dnsperf and Prometheus.
  */
 @Timeout(120)
 class EverydayClientsIT {
@@ -68,7 +67,9 @@ class EverydayClientsIT {
                 .containsPattern("Name:\\s+ns.dns.clusterset.local\nAddress: 127.0.0.1");
     }
 
-    /** With the search list of a pod; libc knows of port 53 alone. */
+    /**
+ * Uses a pod's search list. The server must listen on port 53 because libc supports no other.
+ */
     @Test
     void getentThroughLibc() throws Exception {
         ExternalPrograms.require("bash");

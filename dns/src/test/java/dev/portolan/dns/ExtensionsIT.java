@@ -30,7 +30,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What dig and kdig make of the extensions of DNS, and BIND of this server's cookies. */
+/**
+ * Tests DNS extensions with dig and kdig, and DNS cookie interoperability with BIND.
+ */
 @Timeout(120)
 class ExtensionsIT {
     private static final String SECRET = "e5e973e5a6b2a43f48e7dc849e37bfcf";
@@ -52,8 +54,8 @@ class ExtensionsIT {
             """;
 
     /**
-     * Options of dig or kdig, a question, and what its output has; {@code !} is before what not.
-     */
+ * One case per line: a dig or kdig command, and a pattern that its output must match. A leading {@code !} negates the pattern.
+ */
     private static final String TABLE =
             """
             dig  +nsid example.org SOA               | NSID: .*"ns1"
@@ -158,7 +160,9 @@ class ExtensionsIT {
         }
     }
 
-    /** Both behind one address, a client may come to either with what the other gave it. */
+    /**
+ * If both servers share an address, a client can present one server's cookie to the other.
+ */
     @Test
     void bindAndThisServerTakeEachOthersCookies() throws Exception {
         int port = Peer.freePort();
@@ -210,7 +214,7 @@ class ExtensionsIT {
             String theirs = cookie(ask(peerPort, "dig", "+cookie", "example.org", "SOA"));
             for (int i = 0; i < 5; i++) {
                 assertThat(ask(port, "dig", "+ignore", "+cookie=" + theirs, "example.org", "SOA"))
-                        .as("more than one reply a second")
+                        .as("a valid cookie bypasses the rate limit")
                         .contains("status: NOERROR", "ANSWER: 1");
             }
         }

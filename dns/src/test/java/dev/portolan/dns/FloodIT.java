@@ -23,13 +23,17 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** A flood of queries that seem to come from one network gets it few bytes more than were sent. */
+/**
+ * Checks that response rate limiting prevents amplification of a flood of queries from one network.
+ */
 @Timeout(60)
 class FloodIT {
     private static final int QUERIES = 5000;
     private static final int REPLIES_PER_SECOND = 20;
 
-    /** Sent before the replies to them are fetched, so that no buffer is too small. */
+    /**
+ * The number of queries sent between reads. Small enough not to overflow a socket buffer.
+ */
     private static final int TOGETHER = 50;
 
     @Test
@@ -61,7 +65,9 @@ class FloodIT {
         }
     }
 
-    /** The length of the next reply; 0 when there is none. */
+    /**
+ * Returns the length of the next response, or 0 on timeout.
+ */
     private static int receive(DatagramSocket socket) throws IOException {
         var packet = new DatagramPacket(new byte[4096], 4096);
         try {

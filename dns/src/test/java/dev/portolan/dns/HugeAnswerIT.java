@@ -27,7 +27,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** One name with 100,000 addresses: as many as fit are told, and a transfer has them all. */
+/**
+ * Tests a name with 100,000 addresses. A response holds as many as fit, and a zone transfer holds all.
+ */
 @Timeout(120)
 class HugeAnswerIT {
     private static final int RECORDS = 100_000;
@@ -52,7 +54,7 @@ class HugeAnswerIT {
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                             null);
             transfer.run();
-            // The SOA record stands at both ends.
+            // An AXFR starts and ends with the SOA record.
             assertThat(transfer.getAXFR()).hasSize(RECORDS + 2);
         }
     }

@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The Corefile that kubeadm writes, as it is, seen by dig. */
+/**
+ * Runs kubeadm's default Corefile unmodified and queries the server with dig.
+ */
 @Timeout(60)
 class KubeadmCorefileIT {
     private static final String COREFILE =
@@ -56,7 +58,9 @@ class KubeadmCorefileIT {
             }
             """;
 
-    /** Of this machine alone, so that a resolver which is there already is not in the way. */
+    /**
+ * An unusual loopback address, to avoid a conflict with a local resolver.
+ */
     private static final String ADDRESS = "127.53.0.10";
 
     private static DnsServer server;
@@ -66,7 +70,7 @@ class KubeadmCorefileIT {
         ExternalPrograms.require("dig");
 
         for (int port : new int[] {53, 8080, 8181, 9153}) {
-            assumeTrue(isFree(port), "port " + port + " is taken, or not for this user");
+            assumeTrue(isFree(port), "port " + port + " is in use or requires root");
         }
         var cluster =
                 new ClusterFixture()
@@ -123,7 +127,9 @@ class KubeadmCorefileIT {
                         line -> line.startsWith("cluster.local. 30 IN SOA ns.dns.cluster.local."));
     }
 
-    /** The lines that dig prints, with runs of white space made one space. */
+    /**
+ * Returns dig's output lines with whitespace collapsed.
+ */
     private static List<String> dig(String... args) throws Exception {
         List<String> command =
                 new ArrayList<>(List.of("@" + ADDRESS, "+time=5", "+tries=1", "+nocookie"));

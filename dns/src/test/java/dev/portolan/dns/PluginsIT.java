@@ -39,7 +39,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Plugins that need a server with sockets to be seen at work. */
+/**
+ * Tests the plugins whose behavior is visible only over real sockets.
+ */
 @Timeout(60)
 class PluginsIT {
     private final PrometheusMeterRegistry registry =

@@ -30,8 +30,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Names that are asked for again and again, from several members at once: everybody goes on getting
- * what is right for them, and the newest of it.
+ * Repeats queries from several member clusters, and checks that caching never returns a stale answer or one meant for another cluster.
  */
 @Timeout(60)
 class PopularNamesIT {
@@ -87,7 +86,7 @@ class PopularNamesIT {
             for (int i = 0; i < 5; i++) {
                 assertThat(ask(FRANKFURT, CART)).containsExactly("127.20.1.10", "127.20.3.10");
             }
-            assertThat(ask(TOKYO, CART)).as("its import").containsExactly("10.41.0.7");
+            assertThat(ask(TOKYO, CART)).as("the import address in Tokyo").containsExactly("10.41.0.7");
             assertThat(ask(LONDON, CART)).containsExactly("127.20.1.10", "127.20.3.10");
         }
         assertThat(count("coredns_dns_requests")).isEqualTo(35);

@@ -25,8 +25,7 @@ import java.time.InstantSource;
 import java.util.SplittableRandom;
 
 /**
- * BIND, NSD and Knot as primaries: this server copies their zone, hears of a change, and fetches
- * that alone. Everything is signed.
+ * Tests this server as a secondary of BIND, NSD and Knot: AXFR, then NOTIFY and IXFR, all signed with TSIG.
  */
 @Timeout(120)
 class PrimariesIT {

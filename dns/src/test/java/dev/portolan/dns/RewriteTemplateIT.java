@@ -16,7 +16,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Old names for machines whose addresses are written in their new ones; views by who asks. */
+/**
+ * Tests {@code rewrite}, {@code template} and {@code view} together. Legacy names are rewritten to names that encode an IP address, and a view matches on the client's address.
+ */
 class RewriteTemplateIT {
     private static final String COREFILE =
             """
@@ -89,7 +91,9 @@ class RewriteTemplateIT {
                 .anyMatch(line -> line.contains("status: NXDOMAIN"));
     }
 
-    /** The lines that dig prints, with runs of white space made one space. */
+    /**
+ * Returns dig's output lines with whitespace collapsed.
+ */
     private List<String> dig(String... args) throws Exception {
         int port = server.addresses().get("dns://127.0.0.1:0").getPort();
         List<String> command =

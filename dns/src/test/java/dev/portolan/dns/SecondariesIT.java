@@ -28,8 +28,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * BIND, NSD and Knot as secondaries: they copy a zone from a file and one of the cluster set, hear
- * of changes, and fetch these alone. Everything is signed.
+ * Tests BIND, NSD and Knot as secondaries of a file zone and of the cluster set zone: AXFR, then NOTIFY and IXFR, all signed with TSIG.
  */
 @Timeout(120)
 class SecondariesIT {

@@ -45,8 +45,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Clients that send a byte now and then, and never a whole question: their connections are ended,
- * and others are served meanwhile.
+ * Tests slowloris clients, which send single bytes and never complete a query. The server must disconnect them and keep serving others.
  */
 @Timeout(180)
 class SlowClientsIT {
@@ -59,11 +58,17 @@ class SlowClientsIT {
     private SSLContext tls;
     private DnsServer server;
 
-    /** What they begin with; then the last byte comes again and again. */
+    /**
+ * The start of a request. After it, the client repeats the last byte forever.
+ */
     enum Dribble {
-        /** The length of a query, and its begin. */
+        /**
+ * A length prefix and the start of a DNS header.
+ */
         DNS("dns", "\u00ff\u00ff\0\1\1\0"),
-        /** The begin of a TLS handshake that is 16 KB long. */
+        /**
+ * The start of a 16 KB TLS handshake.
+ */
         TLS_HANDSHAKE("tls", "\u0016\3\1@\0\1\0?\u00fc\3\3"),
         HTTP_HEADER("https", "GET /dns-query HTTP/1.1\r\nx: y"),
         HTTP_BODY("https", "POST /dns-query HTTP/1.1\r\nhost: a\r\ncontent-length: 9999\r\n\r\n");
@@ -146,7 +151,9 @@ class SlowClientsIT {
         assertThat(ask("dns").getHeader().getID()).isEqualTo(7);
     }
 
-    /** Whether the server still listens to it. */
+    /**
+ * Writes bytes and returns true if the server has not closed the connection.
+ */
     private static boolean takes(Socket socket, byte[] next) {
         try {
             socket.getOutputStream().write(next);
@@ -163,7 +170,9 @@ class SlowClientsIT {
         return new Socket(InetAddress.getLoopbackAddress(), port(scheme));
     }
 
-    /** On a busy machine the handshake may take longer than the server waits. */
+    /**
+ * Connects with retries, because on a busy machine the handshake can exceed the server's read timeout.
+ */
     private Socket secured() throws IOException {
         while (true) {
             var secured =

@@ -45,7 +45,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** DNS over TLS, HTTPS and gRPC as their clients see it. */
+/**
+ * Tests DNS over TLS, HTTPS and gRPC with real clients.
+ */
 @Timeout(90)
 class TransportsIT {
     @TempDir Path folder;
@@ -220,7 +222,9 @@ class TransportsIT {
         return Tool.run("kdig", joined(more, args));
     }
 
-    /** Version, status, content type and cache control; the body is in the file {@code reply}. */
+    /**
+ * Runs curl and returns the HTTP version, status, content type and cache control. Saves the body in the file {@code reply}.
+ */
     private String curl(String path, String... more) throws Exception {
         String[] args = {
             "--silent",
@@ -265,7 +269,9 @@ class TransportsIT {
                 .containsExactly("192.0.2.1");
     }
 
-    /** A {@code DnsPacket} by hand: field 1, its length in one byte, the message. */
+    /**
+ * Encodes a {@code DnsPacket} by hand: the tag of field 1, a one-byte length, and the message.
+ */
     private static byte[] packet(byte[] message) {
         byte[] packet = new byte[message.length + 2];
         packet[0] = 10;
@@ -274,7 +280,9 @@ class TransportsIT {
         return packet;
     }
 
-    /** The message in the packet that comes back. */
+    /**
+ * Calls a gRPC method and returns the DNS message in its response.
+ */
     private byte[] call(String method, byte[] packet) throws Exception {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress("localhost", port("grpc"))

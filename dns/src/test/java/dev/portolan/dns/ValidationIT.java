@@ -28,12 +28,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Signed zones as validators see them: BIND's delv, and BIND as a resolver. */
+/**
+ * Validates this server's DNSSEC responses with delv and with BIND as a recursive resolver.
+ */
 @Timeout(180)
 class ValidationIT {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 
-    /** What delv says of each question. */
+    /**
+ * The expected delv result for each query.
+ */
     private static final String VERDICTS =
             """
             example              SOA    valid
@@ -73,7 +77,7 @@ class ValidationIT {
         SignedZone zone = SignedZone.write(folder, "127.0.0.1");
         String expected =
                 denial == SignedZone.Denial.NSEC3_OPT_OUT
-                        // There could be an unsigned delegation of this name (RFC 5155 §9.2).
+                        // With opt-out, the name could be an unsigned delegation (RFC 5155 §9.2).
                         ? VERDICTS.replaceAll("(foo.wild.* A *) valid", "$1 unsigned")
                         : VERDICTS;
 
@@ -120,9 +124,8 @@ class ValidationIT {
     }
 
     /**
-     * It follows referrals: the zones below the first one are served at another address. The port
-     * that BIND sends to is the same for all servers.
-     */
+ * Serves the child zones on a second address, so that the resolver must follow referrals. BIND uses the same destination port for all servers.
+ */
     @ParameterizedTest
     @ValueSource(strings = {"", "strict"})
     void aResolverFindsItsWayToTheZonesBelow(String strict) throws Exception {
@@ -206,10 +209,9 @@ class ValidationIT {
     }
 
     /**
-     * {@link #VERDICTS} as delv has them.
-     *
-     * @param plugins that serve the zone
-     */
+ * Runs delv for each query and returns the results in the format of {@link #VERDICTS}.
+ * @param plugins the Corefile directives that serve the zone
+ */
     private String verdicts(SignedZone zone, String plugins) throws Exception {
         int port = Peer.freePort();
         Path anchors = Files.writeString(folder.resolve("anchors"), zone.anchor("example"));

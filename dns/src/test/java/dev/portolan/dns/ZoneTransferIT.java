@@ -31,10 +31,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Whole zones on their way to dig, to a second server of ours and to NSD. */
+/**
+ * Tests zone transfers to dig, to a second Portolan server and to NSD.
+ */
 @Timeout(120)
 class ZoneTransferIT {
-    /** More than fit into one message. */
+    /**
+ * Enough records to need several messages.
+ */
     private static final int HOSTS = 10_000;
 
     private static final String SECRET = "c2VjcmV0IG9mIHRoZSB0ZXN0IG9mIHRyYW5zZmVycyE=";

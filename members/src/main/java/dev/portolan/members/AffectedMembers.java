@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whose sessions a change concerns, so that the others stay asleep. Pure. A new input of a
- * session must be compared here; otherwise it takes effect only at the next resync.
+ * Finds the member clusters that a change affects, so that only their sessions are woken. Pure.
+ * 
+ * <p>Every input that a {@link MemberSession} reads from the store must be compared here; otherwise a change takes effect only at the next resync.
  */
 final class AffectedMembers {
     private AffectedMembers() {}

@@ -8,13 +8,10 @@ import dev.portolan.model.service.ExportedMetadata;
 import java.util.regex.Pattern;
 
 /**
- * How an exported service is answered, by the annotations of the export or of the Service, and what
- * its imports are labelled with.
- *
- * @param answer {@code gateways}, or empty
- * @param drained the comma-separated members that get no new clients while others can take them;
- *     {@code true} stands for every member with the annotation. Kept as text, since a set takes 15
- *     times the memory
+ * The DNS and traffic settings of an exported service, read from its ServiceExport or Service.
+ * @param answer the annotation {@code portolan.dev/answer}: {@code gateways}, or empty
+ * @param drained the comma-separated members that get no new clients while others can take them; {@code true} means every member to which the annotation applies. Kept as text, because a set takes 15 times the memory
+ * @param metadata the labels and annotations to copy to the service's imports
  */
 public record ExportTerms(String answer, String drained, ExportedMetadata metadata) {
     public static final ExportTerms NONE = new ExportTerms("", "", ExportedMetadata.NONE);
@@ -37,7 +34,9 @@ public record ExportTerms(String answer, String drained, ExportedMetadata metada
         return names.contains("," + EVERYWHERE + ",") || names.contains("," + member.value() + ",");
     }
 
-    /** Merges two sets of terms. These win where both have a value. */
+    /**
+ * Merges two settings. This instance takes precedence, except that the drained members of both are combined.
+ */
     public ExportTerms and(ExportTerms others) {
         return new ExportTerms(
                 answer.isEmpty() ? others.answer : answer,

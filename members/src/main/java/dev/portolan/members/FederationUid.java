@@ -1,13 +1,12 @@
 package dev.portolan.members;
 
 /**
- * Tells this federation from every other: the value of the label {@code portolan.dev/federation} on
- * what it carries to members. The UID of the namespace {@code portolan-system}.
+ * The unique identity of a federation: the UID of its namespace {@code portolan-system}. Every object propagated to a member cluster has it in the label {@code portolan.dev/federation}.
  */
 public record FederationUid(String value) {
     public FederationUid {
         if (!value.matches("[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")) {
-            throw new IllegalArgumentException("\"" + value + "\" cannot be the value of a label");
+            throw new IllegalArgumentException("federation UID \"" + value + "\" is not a valid label value");
         }
     }
 

@@ -12,15 +12,16 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What Portolan writes on objects inside members, and how it is read back. */
+/**
+ * The labels and annotations that Portolan puts on the objects it manages in member clusters. They record ownership, fence stale writers, and show whether an object is up to date.
+ */
 public final class Marks {
     /** Label: the federation that an object belongs to. */
     public static final String FEDERATION = "portolan.dev/federation";
 
     /**
-     * Label: made by Portolan itself and not from a template; what for ({@code import}, {@code
-     * peers}).
-     */
+ * Label of objects that Portolan generates without a template. The value is their purpose: {@code import} or {@code peers}.
+ */
     public static final String DERIVED = "portolan.dev/derived";
 
     /** Annotation: the revision of the template that was applied. */
@@ -29,16 +30,19 @@ public final class Marks {
     /** Annotation: the replicas that Portolan assigned, whatever an autoscaler has set since. */
     public static final String SHARE = "portolan.dev/share";
 
-    /** Annotation: the term of the leader that applied it. */
+    /**
+ * Annotation: the Raft term of the leader that applied the object.
+ */
     public static final String TERM = "portolan.dev/term";
 
     /**
-     * Annotation: a digest of all that was applied, since replicas and class maps change without
-     * the template.
-     */
+ * Annotation: a digest of the applied manifest. The revision is not enough, because replica counts and storage class mappings change independently of the template.
+ */
     public static final String CONTENT = "portolan.dev/content";
 
-    /** Annotation of exports and services: how they are answered. */
+    /**
+ * Annotation of ServiceExports and Services: selects the addresses that DNS returns for the service.
+ */
     public static final String ANSWER = "portolan.dev/answer";
 
     /**
@@ -53,35 +57,47 @@ public final class Marks {
 
     private Marks() {}
 
-    /** Returns true for objects that a member has anyway. They are added to, and never deleted. */
+    /**
+ * Returns true for Namespaces and default ServiceAccounts, which Portolan shares with the member's own users. Portolan adds fields to them but never deletes them.
+ */
     public static boolean isShared(ResourceKey key) {
         return key.type().equals(ResourceType.NAMESPACES)
                 || (key.type().equals(ResourceType.SERVICE_ACCOUNTS)
                         && key.name().equals("default"));
     }
 
-    /** Returns true for a ServiceImport, Service or EndpointSlice that stands for an import. */
+    /**
+ * Returns true for a ServiceImport, Service or EndpointSlice that Portolan generated for an imported service.
+ */
     public static boolean isImport(Document object) {
         return "import".equals(object.labels().get(DERIVED));
     }
 
-    /** Whether {@code object} carries the label of this federation. */
+    /**
+ * Returns true if the object has the label of the given federation.
+ */
     public static boolean isOurs(Document object, FederationUid federation) {
         return federation.value().equals(object.text("metadata", "labels", FEDERATION));
     }
 
-    /** Returns true if the object carries the label of a different federation. */
+    /**
+ * Returns true if the object has the label of a federation other than the given one.
+ */
     public static boolean isOfAnother(Document object, FederationUid federation) {
         return object.has("metadata", "labels", FEDERATION) && !isOurs(object, federation);
     }
 
-    /** Returns true if the labels agree. Terms and revisions compare only within a federation. */
+    /**
+ * Returns true if both objects have the same federation label. Terms and revisions are comparable only within a federation.
+ */
     public static boolean sameFederation(Document one, Document other) {
         return one.text("metadata", "labels", FEDERATION)
                 .equals(other.text("metadata", "labels", FEDERATION));
     }
 
-    /** The revision that was applied; empty where there is none or it is not a number. */
+    /**
+ * Returns the value of {@link #REVISION}; empty if it is missing or not a number.
+ */
     public static Optional<Revision> revision(Document object) {
         return number(object, REVISION).map(Revision::new);
     }
@@ -91,12 +107,16 @@ public final class Marks {
         return number(object, SHARE).map(share -> Math.clamp(share, 0, Integer.MAX_VALUE));
     }
 
-    /** The term in which it was written; empty where there is none or it is not a number. */
+    /**
+ * Returns the value of {@link #TERM}; empty if it is missing or not a number.
+ */
     public static Optional<Term> term(Document object) {
         return number(object, TERM).map(Term::new);
     }
 
-    /** {@code body} with the label of this federation and the digest of its content. */
+    /**
+ * Returns a copy of the manifest with the federation label and the content digest added.
+ */
     public static Document stamp(Document body, FederationUid federation) {
         String digest = digest(body);
         return body.edit(root -> {
@@ -114,7 +134,9 @@ public final class Marks {
         }
     }
 
-    /** The digest of what was applied, or an empty string. */
+    /**
+ * Returns the value of {@link #CONTENT}, or an empty string.
+ */
     public static String content(Document object) {
         return object.text("metadata", "annotations", CONTENT);
     }

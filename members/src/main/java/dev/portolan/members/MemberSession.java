@@ -41,11 +41,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The leader's three loops for one member: its heartbeat, its objects, what is applied to it. */
+/**
+ * The three loops that the leader runs for one member cluster: probing its health, observing its objects, and applying manifests to it. Each loop has a virtual thread and restarts after an unexpected exception.
+ */
 final class MemberSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberSession.class);
 
-    /** Changes of a member's objects that come together are observed together. */
+    /**
+ * The minimum delay before a pass, so that one pass handles a burst of changes.
+ */
     private static final Duration GATHER = Duration.ofMillis(20);
 
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(750);
@@ -128,13 +132,17 @@ final class MemberSession implements AutoCloseable {
         return this;
     }
 
-    /** Something in the federation, or in another member, has changed. */
+    /**
+ * Wakes the observe and apply loops after a change in the store.
+ */
     void raise() {
         world.raise();
         observer.changed().raise();
     }
 
-    /** Something in another member has changed. */
+    /**
+ * Wakes only the apply loop, after the observed state of this or another member has changed.
+ */
     void raiseApply() {
         world.raise();
     }
@@ -250,7 +258,9 @@ final class MemberSession implements AutoCloseable {
         return derived;
     }
 
-    /** The gateways of all members, the member's own too: an agent leaves itself out. */
+    /**
+ * Builds the ConfigMap that lists the agent's probe targets. The list includes this member; the agent skips its own entry.
+ */
     private Document peers(FederationPicture picture) {
         List<Peer> peers =
                 picture.members().values().stream()

@@ -3,18 +3,15 @@ package dev.portolan.members;
 import java.time.Duration;
 
 /**
- * How patient the federation is with its members.
- *
- * @param heartbeatTimeout a member that fails its probes for this long is no longer Ready, and an
- *     agent without a heartbeat for this long is lost
- * @param probeInterval between two probes of a healthy member
- * @param requestTimeout of one request to a member's API, connecting included
- * @param retryFloor before the first repeat of what failed; doubled each time
- * @param retryCeiling the longest wait before a repeat
- * @param resync the longest time between two passes over everything, whatever the watches say
- * @param probation how long the old pods of a returned member do not count as ready in a move;
- *     covers Kubernetes' leader election (15 s) and node grace period (50 s)
- * @param concurrentRequests writes under way at one member at a time
+ * The timeouts, intervals and limits for managing member clusters.
+ * @param heartbeatTimeout the time after which a member with failing probes is not Ready, and an agent without a heartbeat is lost
+ * @param probeInterval the time between probes of a healthy member
+ * @param requestTimeout the limit for one API request, including the time to connect
+ * @param retryFloor the delay before the first retry; it doubles with each failure
+ * @param retryCeiling the maximum delay before a retry
+ * @param resync the maximum time between full passes, even without watch events
+ * @param probation the time after an outage during which a member's old pods do not count as ready in a move; covers Kubernetes' leader election (15 s) and node grace period (50 s)
+ * @param concurrentRequests the maximum number of writes in flight to one member
  */
 public record MembersOptions(
         Duration heartbeatTimeout,
@@ -36,7 +33,9 @@ public record MembersOptions(
                     Duration.ofSeconds(75),
                     8);
 
-    /** Notices a lost member within seconds: for the demo, whose members are near. */
+    /**
+ * Short timeouts that detect a lost member within seconds, for the demo's local members.
+ */
     public static final MembersOptions DEMO =
             new MembersOptions(
                     Duration.ofSeconds(3),
@@ -51,19 +50,17 @@ public record MembersOptions(
     public MembersOptions {
         if (probeInterval.compareTo(heartbeatTimeout) >= 0) {
             throw new IllegalArgumentException(
-                    "probeInterval "
-                            + probeInterval
-                            + " must be shorter than heartbeatTimeout "
-                            + heartbeatTimeout
-                            + ", else every member counts as lost");
+                    "probeInterval " + probeInterval + " must be shorter than heartbeatTimeout " + heartbeatTimeout + "; otherwise every member times out between probes");
         }
         if (concurrentRequests < 1) {
             throw new IllegalArgumentException(
-                    "concurrentRequests must be at least 1, not " + concurrentRequests);
+                    "maxConcurrentWrites must be at least 1, not " + concurrentRequests);
         }
     }
 
-    /** The same patience, but for when a member counts as lost and how often it is looked at. */
+    /**
+ * Returns a copy with a different heartbeat timeout and probe interval.
+ */
     public MembersOptions watching(Duration lostAfter, Duration every) {
         return new MembersOptions(
                 lostAfter,

@@ -33,16 +33,16 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Everything that a control node does with the members: connections to all of them, and, while the
- * node leads, applying, observing, imports and the list of peers. {@link #close} stops all of it
- * and waits for it.
+ * The entry point of member cluster management on a control node. Every node keeps connections to all members. The leader also runs a {@link MemberSession} for each member, reports status, and renews tokens. {@link #close} stops the threads and waits for them.
  */
 public final class MembersRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembersRuntime.class);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
     private static final Duration CLOSING = Duration.ofSeconds(5);
 
-    /** What changes often and means nothing here. */
+    /**
+ * Resource types that change often and do not affect any member.
+ */
     private static final Set<ResourceType> NOISE = Set.of(ResourceType.EVENTS, ResourceType.LEASES);
 
     private final FederationUid federation;
@@ -101,7 +101,9 @@ public final class MembersRuntime implements AutoCloseable {
                                                 ::run));
     }
 
-    /** Starts; returns at once, whether or not any member answers. */
+    /**
+ * Starts the background threads and returns without waiting for any member.
+ */
     public static MembersRuntime start(
             ResourceStore store,
             Leadership leadership,
@@ -112,7 +114,9 @@ public final class MembersRuntime implements AutoCloseable {
         return new MembersRuntime(store, leadership, events, options, federation, clock);
     }
 
-    /** Access to objects inside members, for the other loops. */
+    /**
+ * Returns the port through which other modules read and write objects in member clusters.
+ */
     public MemberPort port() {
         return directory;
     }
@@ -120,12 +124,14 @@ public final class MembersRuntime implements AutoCloseable {
     private boolean matters(WatchEvent event) {
         boolean matters = !NOISE.contains(event.object().key().type());
         if (matters && event.type() == WatchEvent.Type.DELETED) {
-            waker.invalidate(); // any member may keep a claim or a Job until its template goes
+            waker.invalidate(); // any member may retain a claim or a Job until its template is deleted
         }
         return matters;
     }
 
-    /** The tunnels of members in pull mode. */
+    /**
+ * Returns the tunnels of members in pull mode.
+ */
     public AgentTunnels tunnels() {
         return tunnels;
     }

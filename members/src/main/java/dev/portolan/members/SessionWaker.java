@@ -13,7 +13,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Wakes the sessions that a change of the store or of a member's view concerns. Thread-safe. */
+/**
+ * Wakes the member sessions that are affected by a change in the store or in a member's observed state. Thread-safe.
+ */
 final class SessionWaker {
     private final Map<ClusterName, MemberSession> sessions;
     private final FleetBoard board;
@@ -33,7 +35,9 @@ final class SessionWaker {
         wakeAll.set(true);
     }
 
-    /** Called by one thread, with each new state of the store. */
+    /**
+ * Wakes the sessions whose inputs differ from the previous snapshot. Only one thread may call it.
+ */
     void storeChanged(FederationPicture picture) {
         FederationPicture before = last;
         last = picture;
@@ -44,7 +48,9 @@ final class SessionWaker {
                 MemberSession::raise);
     }
 
-    /** Wakes the member's own applier, and those that may be waiting for its replicas. */
+    /**
+ * Wakes the apply loop of the member, and of other members that may be waiting for its replicas.
+ */
     void viewChanged(ClusterName member, Set<ResourceKey> changedCopies) {
         wake(Set.of(member), MemberSession::raiseApply);
         FederationPicture picture = last;

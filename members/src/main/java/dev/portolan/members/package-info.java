@@ -1,6 +1,5 @@
 /**
- * Member clusters seen from the federation: joining them, taking stock of them, applying manifests
- * to them under a fence, and observing what became of it.
+ * Management of member clusters: connections, fenced propagation of manifests, observation and status reporting. This package holds the types that the subpackages share; the entry point is {@code runtime.MembersRuntime}.
  */
 @NullMarked
 package dev.portolan.members;

@@ -6,7 +6,9 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
-/** Objects for tests, written as JSON with single quotes. */
+/**
+ * Kubernetes manifests for the tests of this module, written as JSON with single quotes.
+ */
 public final class Objects {
     public static final FederationUid FEDERATION = new FederationUid("the-federation");
 

@@ -1,6 +1,5 @@
 /**
- * The shared nouns of Portolan as immutable values, and the ports through which the modules meet.
- * Nothing in here does I/O, starts a thread or reads a clock.
+ * Portolan's shared domain types as immutable values, and the interfaces (ports) between its modules. No code here does I/O, starts a thread or reads a clock.
  */
 @NullMarked
 package dev.portolan.model;

@@ -21,12 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Everything that a step for one protected application is decided on.
- *
- * @param policy empty while there is none of the name that the application gives
- * @param placement of its workload; empty while it has not been placed
- * @param verdicts of the scheduler on each cluster for the workload; none where no policy places it
- * @param members every member cluster, by name
+ * An immutable view of one protected application: the complete input of one reconciliation.
+ * @param policy the referenced ReplicationPolicy, or empty if it does not exist
+ * @param placement the workload's placement, or empty if it has not been placed
+ * @param verdicts the scheduler's verdict on each cluster; empty if no placement policy selects the workload
+ * @param members all member clusters, by name
  */
 public record ApplicationView(
         ProtectedApplication application,
@@ -42,13 +41,12 @@ public record ApplicationView(
     }
 
     /**
-     * One consistency group as it is now.
-     *
-     * @param claims by the federation's names for storage classes
-     * @param grant as of a linearizable read
-     * @param reachable the members that answered when they were asked for their part
-     * @param parts the VolumeGroup objects of those of them that have one
-     */
+ * The observed state of one volume group: claims that are snapshotted together.
+ * @param claims the group's claims, with federation-level storage class names
+ * @param grant the current epoch and primary, from a linearizable read
+ * @param reachable the members that responded to the request for their VolumeGroup
+ * @param parts the VolumeGroup object of each reachable member that has one
+ */
     public record GroupView(
             GroupName name,
             List<ClaimStorage> claims,
@@ -63,10 +61,14 @@ public record ApplicationView(
         }
     }
 
-    /** A lease at one revision. */
+    /**
+ * A lease and the revision at which it was read.
+ */
     public record SeenLease(VolumeLease lease, Revision revision) {}
 
-    /** Where the workload has been placed: one writer, so the most replicas, then the name. */
+    /**
+ * Returns the cluster that runs the workload. There is only one writer, so the cluster with the most replicas wins; ties are broken by name.
+ */
     Optional<ClusterName> placedOn() {
         return placement.stream()
                 .flatMap(placed -> placed.spec().clusters().stream())

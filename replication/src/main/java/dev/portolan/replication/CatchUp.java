@@ -14,15 +14,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What comes first when the control cluster was restored from a backup: the right to write may have
- * moved since that was taken. The members know; they obey no lower epoch, and one epoch must not
- * stand for two writers. So nobody gets a lease before every member has been asked, and the log has
- * gone to where they are. Pure.
+ * Resynchronizes a volume group's epoch with the member clusters after the control cluster was restored from a backup.
+ * 
+ * <p>The primary may have changed since the backup. Agents reject epochs below the highest they have seen, and an epoch must never have two primaries. No lease is therefore issued until every member has been queried and the Raft log has reached the members' epoch. Pure.
  */
 final class CatchUp {
     private CatchUp() {}
 
-    /** Empty where the log knows what the members know; always once the lease is sealed. */
+    /**
+ * Returns the next resynchronization step, or empty if the log is up to date or a lease already exists.
+ */
     static Optional<GroupStep> follow(Situation situation) {
         if (situation.group().lease().isPresent()) {
             return Optional.empty();
@@ -33,10 +34,7 @@ final class CatchUp {
             return Optional.of(
                     situation.unsettled(
                             situation.moving(),
-                            "the control cluster was restored from a backup: waits for "
-                                    + silent.get()
-                                    + " to say who wrote last; if it is lost for good, delete its"
-                                    + " MemberCluster"));
+                            "the control cluster was restored from a backup: waiting for " + silent.get() + " to report the last primary; if that member is permanently lost, delete its MemberCluster"));
         }
         Optional<Spec> told =
                 situation.group().parts().values().stream()
@@ -62,7 +60,9 @@ final class CatchUp {
                 .min(Comparator.naturalOrder());
     }
 
-    /** Makes the grant again that the members were told of last. */
+    /**
+ * Reissues the grant described by the newest VolumeGroup spec on any member.
+ */
     private static GroupStep adopt(Situation situation, Spec told) {
         return raise(
                 situation,
@@ -72,8 +72,8 @@ final class CatchUp {
     }
 
     /**
-     * The members have heard of an epoch that was given to nobody: the writer before it goes on.
-     */
+ * Keeps the current primary at an epoch that an agent has seen but that no VolumeGroup spec assigns.
+ */
     private static GroupStep goOn(Situation situation, Epoch seen) {
         Grant grant = situation.grant();
         Generation newest =
@@ -89,7 +89,7 @@ final class CatchUp {
             Situation situation, Epoch to, ClusterName primary, Generation floor) {
         String reason =
                 Cause.RESTORE.reason(
-                        primary + " writes under epoch " + to + ", as the members know");
+                        "the members report " + primary + " as primary in epoch " + to);
         Grant grant = situation.grant();
         List<Effect> effects = new ArrayList<>();
         for (Epoch epoch = grant.epoch(); epoch.compareTo(to) < 0; epoch = epoch.next()) {

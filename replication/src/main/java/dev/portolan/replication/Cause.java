@@ -3,16 +3,19 @@ package dev.portolan.replication;
 import java.util.Locale;
 
 /**
- * Why an epoch was raised. It begins the grant's reason, so that whoever leads next knows what is
- * under way.
+ * The cause of an epoch change. Its lower-case name is stored as the prefix of the grant's reason, so that a new leader can tell which transition is in progress.
  */
 enum Cause {
     FIRST,
     FAILOVER,
     FAILBACK,
-    /** A planned move that did not come off: the old primary goes on, under a new epoch. */
+    /**
+ * An aborted failback: the same primary resumes in a new epoch.
+ */
     RETURN,
-    /** Known from a backup, see {@link dev.portolan.model.volume.EpochBook.Grant#isRestored}. */
+    /**
+ * A grant recovered after a restore from backup; see {@link dev.portolan.model.volume.EpochBook.Grant#isRestored}.
+ */
     RESTORE;
 
     String reason(String words) {

@@ -17,22 +17,24 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The claims of a workload's template, as the members' controllers will name them: {@code
- * TEMPLATE-STATEFULSET-ORDINAL} for a StatefulSet's claim templates, with the set's own labels
- * added, and the claims that the pod template names. Pure.
+ * Lists the PersistentVolumeClaims of a workload under the names they have in a member cluster.
+ * 
+ * <p>The list has the claims that the pod template references, and one {@code TEMPLATE-STATEFULSET-ORDINAL} claim for each StatefulSet claim template and replica. The latter also get the labels of the StatefulSet's selector. Pure.
  */
 final class ClaimFinder {
     private static final int MAX_CLAIMS = 256;
 
-    /** Every claim gets a copy of the template's and the selector's labels. */
+    /**
+ * Size limit of the claim templates and of the selector, whose labels are copied into every claim.
+ */
     private static final int MAX_TEMPLATE_BYTES = 8 * 1024;
 
     private ClaimFinder() {}
 
     /**
-     * @param claims finds the template of a claim by its name
-     * @return by the federation's names for storage classes, in the order of their names
-     */
+ * Returns the workload's claims that match the selector, sorted by name, with federation-level storage class names.
+ * @param claims looks up a stored PersistentVolumeClaim by name
+ */
     static List<ClaimStorage> find(
             Document workload,
             LabelSelector selector,

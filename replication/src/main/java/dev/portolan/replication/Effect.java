@@ -13,23 +13,25 @@ import dev.portolan.replication.lease.VolumeLease;
 import java.util.Optional;
 
 /**
- * What a step wants done. Carried out in order; after a {@link Raise} or {@link Seal} that did not
- * succeed the rest is dropped, and the next step sees what became of it.
+ * A side effect requested by the replication reconciler. Effects run in order. If a {@link Raise}, {@link Seal} or {@link Report} fails, the remaining effects are skipped and the next reconciliation starts from the stored state.
  */
 public sealed interface Effect {
-    /** Moves the right to write through the log. */
+    /**
+ * Commits a grant for the next epoch to the Raft log, if the current epoch is {@code expected}.
+ */
     record Raise(
             GroupName group, Epoch expected, ClusterName primary, Generation floor, String reason)
             implements Effect {}
 
     /**
-     * Writes the grant's holder over the lease.
-     *
-     * @param expected the version that it replaces; empty where there is none yet
-     */
+ * Overwrites the Lease with the new epoch and primary, so that renewals by the old primary conflict.
+ * @param expected the revision to replace, or empty to create the Lease
+ */
     record Seal(VolumeLease lease, Optional<Revision> expected) implements Effect {}
 
-    /** Brings a member's part to this spec. One that fails keeps no other from being tried. */
+    /**
+ * Applies a VolumeGroup spec to a member cluster. A failure does not stop later effects.
+ */
     record Order(ClusterName member, GroupName group, VolumeGroup.Spec spec) implements Effect {}
 
     /** Writes the application's status. */

@@ -25,7 +25,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/** Does what a step wants done, once. What did not succeed is seen and wanted again by the next. */
+/**
+ * Executes the effects of one reconciliation against the store, the Raft log and the member clusters. Does not retry: the next reconciliation requests a failed effect again.
+ */
 final class EffectRunner {
     private static final Logger LOG = LoggerFactory.getLogger(EffectRunner.class);
 
@@ -132,14 +134,14 @@ final class EffectRunner {
         try {
             members.apply(order.member(), Document.owning(object), term);
             LOG.info(
-                    "event=ordered group={} member={} role={} epoch={}",
+                    "event=spec-applied group={} member={} role={} epoch={}",
                     order.group(),
                     order.member(),
                     order.spec().role(),
                     order.spec().epoch());
         } catch (MemberException e) {
             LOG.warn(
-                    "event=order-failed group={} member={} reason=\"{}\"",
+                    "event=spec-apply-failed group={} member={} reason=\"{}\"",
                     order.group(),
                     order.member(),
                     e.getMessage());
@@ -156,7 +158,7 @@ final class EffectRunner {
 
     private void tell(StoredObject application, Effect.Tell tell) {
         LOG.info(
-                "event=told application={}/{} reason={} message=\"{}\"",
+                "event=event-recorded application={}/{} reason={} message=\"{}\"",
                 application.key().namespace(),
                 application.key().name(),
                 tell.reason(),

@@ -13,10 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The planned move back to the preferred member, by which nothing is lost: the primary stops for
- * good and sends its last generation; only when the preferred member holds that very one does the
- * right to write move there. If it does not come to that, the primary goes on under a new epoch.
- * Pure.
+ * Decides the steps of a failback: the planned, lossless move of the primary role to the preferred member cluster.
+ * 
+ * <p>The primary stops writing and sends a final snapshot generation. The epoch is raised only when the preferred member holds exactly that generation. Otherwise the failback is aborted, and the primary resumes in a new epoch. Pure.
  */
 final class Failback {
     private final ReplicationOptions options;
@@ -25,7 +24,9 @@ final class Failback {
         this.options = options;
     }
 
-    /** Tells the primary to step down, when the writer can go home now; empty when it cannot. */
+    /**
+ * Asks the primary to step down if the preferred member has been ready long enough and its replica meets the RPO. Returns empty otherwise.
+ */
     Optional<GroupStep> begin(Situation situation, Orders orders) {
         return preferred(situation)
                 .filter(home -> isReadyFor(situation.context(), home, options.settle()))
@@ -34,18 +35,14 @@ final class Failback {
                         situation
                                 .written(
                                         Phase.FailingBack,
-                                        "returns to " + home + ", the preferred member")
+                                        "failing back to the preferred member " + home)
                                 .after(
                                         List.of(
                                                 orders.stepDown(),
                                                 new Effect.Tell(
                                                         Severity.Normal,
                                                         "FailbackStarted",
-                                                        situation.grant().primary()
-                                                                + " stops writing and sends its"
-                                                                + " last generation; then "
-                                                                + home
-                                                                + " goes on"))));
+                                                        situation.grant().primary() + " stops writing and sends its final generation; then " + home + " becomes primary"))));
     }
 
     private static Optional<ClusterName> preferred(Situation situation) {
@@ -81,7 +78,9 @@ final class Failback {
                                                 .isAfter(context.now().wall()));
     }
 
-    /** The primary has been told to step down under this epoch, or has done so. */
+    /**
+ * Continues, completes or aborts a failback after the primary was asked to step down in the current epoch.
+ */
     GroupStep decide(Situation known, VolumeGroup part, Orders orders) {
         Duration now = known.context().now().uptime();
         Situation situation = known.with(known.memory().stepping(now));
@@ -95,29 +94,27 @@ final class Failback {
             return lost.get();
         }
         if (target.isEmpty()) {
-            return abandon(situation, part, "the preferred member is not ready any more");
+            return abandon(situation, part, "the preferred member is no longer ready");
         }
         Duration waited = now.minus(situation.memory().steppingSince().orElseThrow());
         if (waited.compareTo(options.stepDownTimeout()) >= 0) {
             return abandon(
                     situation,
                     part,
-                    "no acknowledged last generation within "
-                            + options.stepDownTimeout().toSeconds()
-                            + " s");
+                    "the final generation was not acknowledged within " + options.stepDownTimeout().toSeconds() + " s");
         }
         List<Effect> effects = new ArrayList<>(orders.toOthers());
         orders.stepDownAgain().ifPresent(effects::add);
         return situation
                 .fenced(
                         Phase.FailingBack,
-                        situation.grant().primary()
-                                + " sends its last generation to "
-                                + target.get())
+                        situation.grant().primary() + " is sending its final generation to " + target.get())
                 .after(effects);
     }
 
-    /** The move itself, once the preferred member holds what the primary cut last. */
+    /**
+ * Grants the next epoch to the target if it holds the primary's final generation.
+ */
     private static Optional<GroupStep> complete(Situation situation, ClusterName target) {
         return situation
                 .lastCut()
@@ -130,12 +127,7 @@ final class Failback {
                 .map(last -> {
                     String reason =
                             Cause.FAILBACK.reason(
-                                    target
-                                            + " goes on from generation "
-                                            + last
-                                            + ", the last that "
-                                            + situation.grant().primary()
-                                            + " cut; nothing is lost");
+                                    target + " resumes from generation " + last + ", the final snapshot of " + situation.grant().primary() + "; nothing is lost");
                     return situation.raise(
                             target,
                             last,
@@ -149,7 +141,7 @@ final class Failback {
         Grant grant = situation.grant();
         Generation floor =
                 Line.has(grant, part.status()) ? part.status().generation() : grant.floor();
-        String reason = Cause.RETURN.reason(grant.primary() + " goes on under a new epoch: " + why);
+        String reason = Cause.RETURN.reason(grant.primary() + " stays primary in a new epoch: " + why);
         return situation.raise(
                 grant.primary(),
                 floor,

@@ -10,7 +10,9 @@ import dev.portolan.replication.GroupStep.Memory;
 import java.util.List;
 import java.util.Optional;
 
-/** Who writes first: the member where the workload was placed. Pure. */
+/**
+ * Chooses the first primary of a volume group: the primary of the application's other groups, or else the member cluster where the workload was placed. Pure.
+ */
 final class FirstGrant {
     private FirstGrant() {}
 
@@ -25,9 +27,7 @@ final class FirstGrant {
         if (place.isEmpty()) {
             return waits(
                     memory,
-                    "waits until "
-                            + context.application().spec().workload().name()
-                            + " has been placed");
+                    "waiting for " + context.application().spec().workload().name() + " to be placed");
         }
         if (context.view().lacksVolumeApi(place.get())) {
             return waits(
@@ -51,7 +51,7 @@ final class FirstGrant {
         }
         if (!context.view().isReady(place.get())) {
             return waits(
-                    memory, "waits until " + place.get() + ", where the workload is, is ready");
+                    memory, "waiting for " + place.get() + ", which runs the workload, to become ready");
         }
         String reason = Cause.FIRST.reason(place.get() + ", where the workload was placed");
         return waits(memory, reason)
@@ -66,7 +66,7 @@ final class FirstGrant {
                                 new Effect.Tell(
                                         Severity.Normal,
                                         "PrimaryChosen",
-                                        group.name().group() + " is written on " + place.get())));
+                                        "the primary of group " + group.name().group() + " is " + place.get())));
     }
 
     private static GroupStep waits(Memory memory, String reason) {

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a step decided for one group.
- *
- * @param effects in the order in which they are to be done
- * @param reason a sentence for people
- * @param writable whether the grant's primary writes under the grant's epoch
- * @param fenced whether nobody else than the grant's primary can write
- * @param replicas the chosen copies
+ * The result of reconciling one volume group.
+ * @param effects the effects, in execution order
+ * @param reason a human-readable explanation for the status
+ * @param writable whether the granted primary accepts writes in the current epoch
+ * @param fenced whether all other members are unable to write
+ * @param replicas the members selected to hold replicas
+ * @param shortfall the reason why there are too few replicas, or an empty string
  */
 record GroupStep(
         Memory memory,
@@ -34,14 +34,12 @@ record GroupStep(
     }
 
     /**
-     * What the loop remembers of a group between two steps. Nothing depends on it but how long it
-     * waits: a leader that has forgotten starts the waits again.
-     *
-     * @param epoch what the times belong to
-     * @param sealedSince the uptime at which the lease was first seen sealed for the epoch
-     * @param steppingSince the uptime at which the primary was first seen told to step down
-     * @param lostSince the uptime at which the primary's member was first seen not ready
-     */
+ * The start times of a group's pending waits, as controller uptime. Held only in memory: a new leader safely restarts the waits.
+ * @param epoch the epoch that the timers belong to
+ * @param sealedSince when the Lease was first observed with this epoch
+ * @param steppingSince when the step-down request was first observed
+ * @param lostSince when the primary's cluster was first observed not ready
+ */
     record Memory(
             long epoch,
             Optional<Duration> sealedSince,

@@ -6,17 +6,14 @@ import dev.portolan.model.volume.Generation;
 import dev.portolan.model.volume.VolumeGroup;
 
 /**
- * Which generations belong to the one history of a group. A number alone does not tell: a primary
- * that was cut off may have cut a generation that its successor never saw, and the successor gives
- * the same number to another.
+ * Tests whether a snapshot generation belongs to the current history of a volume group. The number alone is ambiguous: a partitioned primary may take a snapshot that its successor never receives, and the successor then reuses the number.
  */
 final class Line {
     private Line() {}
 
     /**
-     * Whether {@code generation}, cut under {@code epoch}, is part of the history that {@code
-     * grant} continues. Of epochs before the last one too little is known to say yes.
-     */
+ * Returns true if the generation was taken in the grant's epoch, or in the previous epoch at or below the generation that the grant starts from. The grant says nothing about older epochs, so they are rejected.
+ */
     static boolean has(Grant grant, Epoch epoch, Generation generation) {
         if (generation.equals(Generation.NONE)) {
             return false;
@@ -27,7 +24,9 @@ final class Line {
         return epoch.next().equals(grant.epoch()) && generation.compareTo(grant.floor()) <= 0;
     }
 
-    /** Whether a member's newest generation is complete, checked and of this history. */
+    /**
+ * Returns true if a member's newest generation is verified and belongs to the current history.
+ */
     static boolean has(Grant grant, VolumeGroup.Status part) {
         return part.verified() && has(grant, part.generationEpoch(), part.generation());
     }

@@ -15,11 +15,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** What follows from a primary whose member is not ready. Pure. */
+/**
+ * Decides whether, when and to which replica a volume group fails over while its primary's cluster is not ready. Pure.
+ */
 final class LostPrimary {
     private LostPrimary() {}
 
-    /** A member and what it says of its part. */
+    /**
+ * A possible new primary and its VolumeGroup object.
+ */
     private record Copy(ClusterName member, VolumeGroup part) {
         Copy(Map.Entry<ClusterName, VolumeGroup> entry) {
             this(entry.getKey(), entry.getValue());
@@ -30,7 +34,9 @@ final class LostPrimary {
         }
     }
 
-    /** Empty while the primary's member is ready. */
+    /**
+ * Returns a decision to wait or to fail over, or empty if the primary's cluster is ready.
+ */
     static Optional<GroupStep> follow(Situation situation) {
         return situation.memory().lostSince().map(seen -> decide(situation, seen));
     }
@@ -42,15 +48,13 @@ final class LostPrimary {
         if (!auto.enabled()) {
             return waits(
                     situation,
-                    lostMember
-                            + ", and the policy leaves failover to people (autoFailover.enabled"
-                            + " is false)");
+                    lostMember + ", and automatic failover is disabled (autoFailover.enabled is false)");
         }
         Instant lostAt = lostAt(context, situation.grant().primary(), seen);
         Duration lost = Duration.between(lostAt, context.now().wall());
         Duration left = auto.afterDuration().minus(lost);
         if (left.isPositive()) {
-            return waits(situation, lostMember + "; fails over in " + seconds(left));
+            return waits(situation, lostMember + "; failing over in " + seconds(left));
         }
         return successor(situation, lostAt)
                 .map(copy -> failOver(situation, copy, lostAt, lost))
@@ -68,18 +72,7 @@ final class LostPrimary {
             Situation situation, Copy copy, Instant lostAt, Duration lost) {
         String reason =
                 Cause.FAILOVER.reason(
-                        situation.grant().primary()
-                                + " has not been ready for "
-                                + seconds(lost)
-                                + "; "
-                                + copy.member()
-                                + " goes on from generation "
-                                + copy.status().generation()
-                                + ", cut "
-                                + copy.status()
-                                        .cutTime()
-                                        .map(cut -> age(cut, lostAt))
-                                        .orElse("at an unknown time"));
+                        situation.grant().primary() + " has not been ready for " + seconds(lost) + "; " + copy.member() + " resumes from generation " + copy.status().generation() + ", taken " + copy.status().cutTime().map(cut -> age(cut, lostAt)).orElse("at an unknown time"));
         return situation.raise(
                 copy.member(),
                 copy.status().generation(),
@@ -96,10 +89,8 @@ final class LostPrimary {
     }
 
     /**
-     * Freshness first, whatever else speaks for a member: the highest generation, then the youngest
-     * cut, then the name. Where another group of the application has gone already, this one
-     * follows.
-     */
+ * Selects the new primary among the eligible replicas. Prefers the member that another group of the application has already failed over to, then the highest generation, the latest snapshot time, and the name.
+ */
     private static Optional<Copy> successor(Situation situation, Instant lostAt) {
         StepContext context = situation.context();
         GroupView group = situation.group();
@@ -140,7 +131,7 @@ final class LostPrimary {
     }
 
     private static GroupStep waits(Situation situation, String reason) {
-        // Without an agent that enforces the lease, the lost primary goes on writing.
+        // Unless an agent enforces the lease, the lost primary keeps writing.
         boolean enforced = situation.context().application().status().primary().isPresent();
         return enforced
                 ? situation.fenced(Phase.Fenced, reason)

@@ -4,9 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Now, by two clocks.
- *
- * @param wall for what people read, and for times that others wrote down
- * @param uptime since the loop's start, never going back: waits are measured by it
+ * The time of one reconciliation, on both the wall clock and the monotonic clock.
+ * @param wall for status timestamps, and for comparison with timestamps from other processes
+ * @param uptime monotonic time since the controller started, for measuring waits
  */
 public record Moment(Instant wall, Duration uptime) {}

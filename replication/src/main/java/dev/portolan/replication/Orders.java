@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** What each member is to be told about one group under the grant in force. */
+/**
+ * Builds each member cluster's desired VolumeGroup spec for the current grant, and the effects that apply those specs.
+ */
 final class Orders {
     private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
 
@@ -43,25 +45,30 @@ final class Orders {
         return order(grant.primary(), spec(grant.primary(), Role.Primary));
     }
 
-    /** The primary is to stop, and to send its last generation. Never taken back in this epoch. */
+    /**
+ * Returns the effect that makes the primary stop writing and send its final generation. A step-down is irrevocable within an epoch.
+ */
     Effect stepDown() {
         return order(grant.primary(), spec(grant.primary(), Role.Secondary));
     }
 
-    /** As {@link #stepDown()}, where what the old primary was told is no longer right. */
+    /**
+ * Like {@link #stepDown()}, but empty if the member's spec is up to date.
+ */
     Optional<Effect> stepDownAgain() {
         return changed(grant.primary(), spec(grant.primary(), Role.Secondary));
     }
 
-    /** The primary's order, where it is not what it was told. */
+    /**
+ * Returns an update of the primary's spec, or empty if it is up to date.
+ */
     Optional<Effect> changedFor(ClusterName primary) {
         return changed(primary, spec(primary, Role.Primary));
     }
 
     /**
-     * Copies to be, and everybody who was told something under an older epoch, a former primary
-     * above all: they follow this epoch.
-     */
+ * Returns the spec updates for reachable secondaries: the selected replicas, and any member with a spec from an older epoch, such as a former primary.
+ */
     List<Effect> toOthers() {
         var members = new TreeSet<>(choice.replicas());
         group.parts()
@@ -94,7 +101,9 @@ final class Orders {
         return new Effect.Order(member, group.name(), spec);
     }
 
-    /** A change of leader alone is no reason to write. */
+    /**
+ * Copies the leader term from {@code other}, so that a leader change alone causes no write.
+ */
     private static Spec withTermOf(Spec spec, Spec other) {
         return new Spec(
                 spec.group(),
@@ -137,7 +146,7 @@ final class Orders {
             if (part != null && member != null && part.status().receiverPort() > 0) {
                 targets.add(new Target(replica, address(member), part.status().receiverPort()));
             } else {
-                // A target that does not answer at the moment stays one.
+                // Keep a target that is temporarily unreachable.
                 told(replica).ifPresent(targets::add);
             }
         }
@@ -152,7 +161,9 @@ final class Orders {
                 .findFirst();
     }
 
-    /** The agent's receiver is where the member's other entries are. */
+    /**
+ * Returns the host of a member's volume agent: its gateway, or else its API server's host.
+ */
     private static String address(MemberCluster member) {
         return member.spec()
                 .gateway()

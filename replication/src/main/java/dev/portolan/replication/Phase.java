@@ -1,6 +1,8 @@
 package dev.portolan.replication;
 
-/** What {@code ProtectedApplication.status.phase} can be. */
+/**
+ * The values of {@code ProtectedApplication.status.phase}.
+ */
 enum Phase {
     Protecting,
     Protected,

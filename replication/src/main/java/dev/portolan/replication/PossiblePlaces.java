@@ -17,8 +17,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What the scheduler says of every cluster for a workload: a copy of its volumes is of use only
- * where it could run. Asked again after {@link #FRESH}. Safe for use by many threads.
+ * A cache of the scheduler's per-cluster verdicts for protected workloads. A volume replica is useful only in a cluster where the workload could run. Entries expire after {@link #FRESH}. Thread-safe.
  */
 final class PossiblePlaces {
     private static final Logger LOG = LoggerFactory.getLogger(PossiblePlaces.class);
@@ -36,15 +35,15 @@ final class PossiblePlaces {
     }
 
     /**
-     * @return one for each cluster; none where no policy places the workload
-     * @throws dev.portolan.model.resource.StoreException when there is no answer
-     */
+ * Returns one verdict per cluster, or none if no placement policy selects the workload.
+ * @throws dev.portolan.model.resource.StoreException if the placement preview is unavailable
+ */
     List<Verdict> of(ResourceKey key, Document workload) {
         Instant now = clock.instant();
         answers.values().removeIf(answer -> !answer.at().plus(FRESH).isAfter(now));
         Answer known = answers.get(key);
         if (known == null) {
-            // Not inside the map: an answer that takes long must hold up no other application.
+            // Not computeIfAbsent: a slow preview must not block other applications.
             known = new Answer(now, ask(key, workload));
             answers.put(key, known);
         }
@@ -54,7 +53,7 @@ final class PossiblePlaces {
     private List<Verdict> ask(ResourceKey key, Document workload) {
         try {
             return switch (preview.preview(workload)) {
-                // Put in words once, not by every step that reads them.
+                // Verdicts are rendered lazily. Copy them so that this happens only once.
                 case PlacementPreview.Planned planned -> List.copyOf(planned.plan().verdicts());
                 case PlacementPreview.NotSelected none -> List.of();
             };

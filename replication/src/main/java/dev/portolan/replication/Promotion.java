@@ -8,15 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Between the seal and the order to the new primary: nobody is told to write before nobody else can
- * any more. Pure.
+ * Decides when the primary of a new epoch may start writing. Applies after the Lease was overwritten with the new epoch, and withholds the primary's spec until no older lease can still be valid. Pure.
  */
 final class Promotion {
     private final Duration drift;
 
     /**
-     * @param drift by how much a lease may seem to last longer on another machine
-     */
+ * @param drift the time by which a lease may appear to last longer on another machine
+ */
     Promotion(Duration drift) {
         this.drift = drift;
     }
@@ -28,10 +27,7 @@ final class Promotion {
             return situation
                     .unsettled(
                             situation.moving(),
-                            cause
-                                    + "; waits "
-                                    + left.toMillis()
-                                    + " ms for older leases to run out")
+                            cause + "; waiting " + left.toMillis() + " ms for older leases to expire")
                     .after(orders.toOthers());
         }
         Optional<GroupStep> lost = LostPrimary.follow(situation);
@@ -39,7 +35,7 @@ final class Promotion {
             return lost.get();
         }
         List<Effect> effects = new ArrayList<>();
-        // What a member that does not answer has been told is not known.
+        // Skip an unreachable primary: its current spec is unknown.
         if (situation.group().reachable().contains(situation.grant().primary())) {
             effects.add(orders.toPrimary());
         }
@@ -47,7 +43,9 @@ final class Promotion {
         return situation.fenced(situation.moving(), cause).after(effects);
     }
 
-    /** How long somebody may still write under an older epoch. */
+    /**
+ * Returns the time for which the primary of an older epoch may still write.
+ */
     private Duration waitLeft(Situation situation) {
         Epoch epoch = situation.grant().epoch();
         boolean first = epoch.equals(Epoch.NONE.next());

@@ -14,15 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The next step of one group, read off what is stored and nothing else: who has the grant, whether
- * the lease is sealed for it, what the members have been told and what they say. Whoever leads next
- * therefore goes on where the last leader stopped. Pure.
- *
- * <p>The order that makes two writers impossible: raise the epoch in the log, seal the lease, wait
- * until every older renewal has run out (or the old primary has said that it stopped for good), and
- * only then tell the new primary. See the module's README. What to do at each point of it is for
- * {@link FirstGrant}, {@link Promotion}, {@link SteadyState}, {@link Failback}, {@link LostPrimary}
- * and {@link CatchUp}; which of them it is, is decided here.
+ * The recovery state machine of one volume group. Derives the next step from stored state (the grant, the Lease, and the members' VolumeGroup objects), so a new leader resumes where the previous one stopped. Pure.
+ * 
+ * <p>This order rules out two writers: raise the epoch in the Raft log; <em>seal</em> the Lease by overwriting it with the new epoch; wait until older renewals have expired, unless the old primary confirmed its step-down; then promote the new primary. See the module's README.
+ * 
+ * <p>This class identifies the stage and delegates to {@link FirstGrant}, {@link Promotion}, {@link SteadyState}, {@link Failback}, {@link LostPrimary} or {@link CatchUp}.
  */
 final class RecoveryDecider {
     private final ReplicationPlanner planner;
@@ -59,11 +55,11 @@ final class RecoveryDecider {
         Epoch sealed = known.group().lease().map(seen -> seen.lease().epoch()).orElse(Epoch.NONE);
         if (sealed.compareTo(grant.epoch()) < 0) {
             return situation
-                    .unsettled(situation.moving(), "seals the lease")
+                    .unsettled(situation.moving(), "transferring the lease to the new epoch")
                     .after(List.of(seal(situation)));
         }
         if (sealed.compareTo(grant.epoch()) > 0) {
-            return situation.unsettled(situation.moving(), "reads again");
+            return situation.unsettled(situation.moving(), "the lease is newer than the grant that was read; retrying");
         }
         return underSeal(situation.with(memory.sealed(now)));
     }
@@ -71,7 +67,8 @@ final class RecoveryDecider {
     private static Effect seal(Situation situation) {
         Duration ttl = situation.context().leaseTtl();
         Optional<ApplicationView.SeenLease> seen = situation.group().lease();
-        // What an older renewal may still be good for counts, also where the policy has changed.
+        // An earlier renewal is valid for its own duration, even if the policy now has a shorter
+        // TTL.
         Duration longest =
                 seen.map(before -> before.lease().duration())
                         .filter(before -> before.compareTo(ttl) > 0)

@@ -14,11 +14,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** What each copy of an application is worth, by what the members say of their groups. Pure. */
+/**
+ * Computes {@code ProtectedApplication.status.replicas}, the generation and lag of each replica, from the members' VolumeGroup statuses. Pure.
+ */
 final class Replicas {
     private Replicas() {}
 
-    /** For each member the worst of the groups: what is not on it whole is not on it. */
+    /**
+ * Returns one entry per replica member. The group with the lowest generation determines the entry, because recovery needs all groups.
+ */
     static List<Replica> of(ApplicationView view, List<GroupStep> steps, Instant now) {
         var members = new TreeSet<ClusterName>();
         steps.forEach(step -> members.addAll(step.replicas()));
@@ -62,7 +66,9 @@ final class Replicas {
                 part.status().verified());
     }
 
-    /** A member that does not answer keeps what it had, and its lag keeps growing. */
+    /**
+ * Returns the last reported status of an unreachable member, with the lag recomputed for {@code now}.
+ */
     private static Replica lastKnown(ApplicationView view, ClusterName member, Instant now) {
         return view.application().status().replicas().stream()
                 .filter(replica -> replica.member().equals(member))

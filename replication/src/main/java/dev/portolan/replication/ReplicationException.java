@@ -1,8 +1,7 @@
 package dev.portolan.replication;
 
 /**
- * Something outside did not do what replication needs: a disk, a peer, an API. The message tells
- * where and what. Callers try again later; nothing is left half-done.
+ * A retryable failure of a disk, a peer agent or an API during replication. The message names the operation and the object.
  */
 public final class ReplicationException extends RuntimeException {
     private static final long serialVersionUID = 1L;

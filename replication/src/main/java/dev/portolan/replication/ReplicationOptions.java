@@ -3,17 +3,14 @@ package dev.portolan.replication;
 import java.time.Duration;
 
 /**
- * How the replication loop goes about it.
- *
- * @param drift how far two clocks may part while a lease runs; added to its length before anybody
- *     else may write
- * @param interval between two looks at every protected application
- * @param report the shortest time between two writes of a status in which only numbers have moved
- * @param memberTimeout how long a look waits for a member's answer
- * @param stepDownTimeout how long a planned move waits for the old primary's last generation before
- *     it goes back
- * @param settle how long a preferred member must have been ready before the writer returns there
- * @param replaceAfter how long a replica's member may be lost before another is chosen
+ * Timing options of the replication controller.
+ * @param drift the maximum divergence of two clocks during one lease; added to the lease duration before a new primary may write
+ * @param interval the time between reconciliations of each application
+ * @param report the minimum time between status updates that change only counters, timestamps or messages
+ * @param memberTimeout the timeout of reads from member clusters
+ * @param stepDownTimeout the time that a failback waits for the final generation before it aborts
+ * @param settle the time that the preferred member must be ready before a failback starts
+ * @param replaceAfter the time that a replica's cluster may be not ready before it is replaced
  */
 public record ReplicationOptions(
         Duration drift,
@@ -33,7 +30,9 @@ public record ReplicationOptions(
                     Duration.ofSeconds(60),
                     Duration.ofMinutes(5));
 
-    /** Moves within seconds: for the demo, whose clocks are one clock. */
+    /**
+ * Timings that fail over within seconds, for the demo, where all members share one clock.
+ */
     public static final ReplicationOptions DEMO =
             new ReplicationOptions(
                     Duration.ofMillis(200),
@@ -47,13 +46,7 @@ public record ReplicationOptions(
     public ReplicationOptions {
         if (drift.isNegative() || !interval.isPositive() || !memberTimeout.isPositive()) {
             throw new IllegalArgumentException(
-                    "drift must not be negative, interval and memberTimeout must be positive, but"
-                            + " they are "
-                            + drift
-                            + ", "
-                            + interval
-                            + " and "
-                            + memberTimeout);
+                    "maxClockDrift must not be negative, and reconcileInterval and memberTimeout must be positive; got " + drift + ", " + interval + " and " + memberTimeout);
         }
     }
 

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Chooses the members that hold copies of a group: apart from the primary and from each other by
- * the policy's topology, with the storage that the claims need, where the workload could run, and
- * near. What has been chosen stays chosen while it may. Pure; equal input gives an equal choice.
+ * Selects the member clusters that hold the replicas of a volume group.
+ * 
+ * <p>A replica needs a failure domain of its own, the claims' storage classes, and a cluster where the workload could run. Current replicas are kept while they are eligible; other candidates are ranked by latency to the primary. Pure and deterministic.
  */
 public final class ReplicationPlanner {
     /** Scheduler filters that refuse a cluster only because the data is elsewhere. */
@@ -36,13 +36,11 @@ public final class ReplicationPlanner {
     }
 
     /**
-     * What a choice depends on.
-     *
-     * @param current members that hold a copy, the one to be kept first at the front
-     * @param preferred where the writer is to return: gets a copy beside those that the policy asks
-     *     for
-     * @param verdicts of the scheduler, for where the workload could run
-     */
+ * The input of a selection.
+ * @param current the members that already hold a replica, highest priority first
+ * @param preferred the failback target, which gets a replica even beyond the policy's count
+ * @param verdicts the scheduler's verdicts on where the workload could run
+ */
     public record Input(
             ReplicationPolicy.Spec policy,
             ClusterName primary,
@@ -53,11 +51,10 @@ public final class ReplicationPlanner {
             List<Verdict> verdicts) {}
 
     /**
-     * A choice.
-     *
-     * @param replicas in the order of preference
-     * @param shortfall why there are fewer than the policy asks for; empty where there are enough
-     */
+ * The selected members.
+ * @param replicas the members, in order of preference
+ * @param shortfall the reason why there are fewer than the policy requires, or an empty string
+ */
     public record Choice(List<ClusterName> replicas, String shortfall) {
         public Choice {
             replicas = List.copyOf(replicas);
@@ -111,11 +108,7 @@ public final class ReplicationPlanner {
         String shortfall =
                 found == input.policy().replicas()
                         ? ""
-                        : found
-                                + " of "
-                                + input.policy().replicas()
-                                + " replicas have a place: "
-                                + String.join("; ", refusals);
+                        : found + " of " + input.policy().replicas() + " replicas could be placed: " + String.join("; ", refusals);
         return new Choice(replicas, shortfall);
     }
 
@@ -176,14 +169,18 @@ public final class ReplicationPlanner {
         return verdict.refusedBy().isEmpty() || DATA_FILTERS.contains(verdict.refusedBy());
     }
 
-    /** A member's own name for the federation's class of a replica. */
+    /**
+ * Maps a federation-level storage class to a member's class, through the policy's map and then the member's.
+ */
     static String storageClass(
             ReplicationPolicy.Spec policy, MemberCluster member, String federationClass) {
         String copied = policy.storageClassMap().getOrDefault(federationClass, federationClass);
         return member.spec().storageClasses().getOrDefault(copied, copied);
     }
 
-    /** Since when a member has not been ready; empty where it is, or was never heard of. */
+    /**
+ * Returns the time at which a member stopped being ready, or empty if it is ready or has no Ready condition.
+ */
     static Optional<Instant> notReadySince(MemberCluster member) {
         return member.status().conditions().stream()
                 .filter(condition -> condition.type().equals(MemberCluster.READY))

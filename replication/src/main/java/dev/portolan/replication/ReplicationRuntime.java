@@ -31,9 +31,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The replication loop, live: while this node leads, looks at every protected application in turn
- * and takes its next step. Each application is stepped on a thread of its own, so that one whose
- * members are slow holds up no other. {@link #close} stops it and waits for steps under way.
+ * The controller for ProtectedApplication objects. While this node is the leader, it reconciles every application periodically.
+ * 
+ * <p>Each reconciliation has its own virtual thread, so slow members delay only their own applications. {@link #close} stops the loop and waits for reconciliations in flight.
  */
 public final class ReplicationRuntime implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationRuntime.class);
@@ -55,7 +55,9 @@ public final class ReplicationRuntime implements AutoCloseable {
     private final long started = System.nanoTime();
     private final Thread loop;
 
-    /** What was remembered under a term; another leader begins anew. */
+    /**
+ * Reconciler state, valid only in the leader term that produced it.
+ */
     private record Remembered(Term term, ReplicationStep.State state) {}
 
     private ReplicationRuntime(
@@ -89,11 +91,9 @@ public final class ReplicationRuntime implements AutoCloseable {
     }
 
     /**
-     * Starts; does nothing until this node leads.
-     *
-     * @param placements says where a workload could run, and with it a copy of its volumes is of
-     *     use
-     */
+ * Starts the controller, which idles until this node is the leader.
+ * @param placements finds the clusters where a workload could run, and thus where a replica is useful
+ */
     public static ReplicationRuntime start(
             ResourceStore store,
             MemberPort members,
@@ -137,7 +137,7 @@ public final class ReplicationRuntime implements AutoCloseable {
                 }
             }
         } catch (StoreException e) {
-            LOG.info("event=applications-unread reason=\"{}\"", e.getMessage());
+            LOG.info("event=application-list-failed reason=\"{}\"", e.getMessage());
         } catch (RejectedExecutionException e) {
             LOG.debug("event=closing");
         }
@@ -152,12 +152,12 @@ public final class ReplicationRuntime implements AutoCloseable {
             runner.run(stored, next.effects(), term);
         } catch (StoreException e) {
             LOG.info(
-                    "event=step-failed application=\"{}\" reason=\"{}\"",
+                    "event=reconcile-failed application=\"{}\" reason=\"{}\"",
                     stored.key(),
                     e.getMessage());
         } catch (InterruptedException | RejectedExecutionException e) {
-            // Closing; what is under way is taken up by whoever leads next.
-            LOG.debug("event=step-interrupted application=\"{}\"", stored.key());
+            // Shutting down. The next leader resumes from the stored state.
+            LOG.debug("event=reconcile-interrupted application=\"{}\"", stored.key());
         } catch (RuntimeException e) {
             setAside.report(stored, e);
         } finally {

@@ -14,14 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One step of one protected application: {@code (state, view, now) → (state, effects)}. Pure. The
- * state holds only how long something has been waited for, so that a new leader may begin with
- * {@link State#NEW} at any point.
+ * Reconciles one protected application, as a pure function {@code (state, view, now) → (state, effects)}. The state holds only timers, so a new leader can start from {@link State#NEW} at any point.
  */
 public final class ReplicationStep {
-    public static final String PROTECTED = "Protected";
-    public static final String RPO_MET = "RpoMet";
-    public static final String FENCED = "Fenced";
+    
 
     private final ReplicationOptions options;
     private final RecoveryDecider decider;
@@ -31,7 +27,9 @@ public final class ReplicationStep {
         decider = new RecoveryDecider(options);
     }
 
-    /** What one step hands to the next. */
+    /**
+ * The timers passed from one reconciliation to the next.
+ */
     public static final class State {
         public static final State NEW = new State(Map.of(), Optional.empty());
         private final Map<GroupName, Memory> memories;
@@ -43,7 +41,9 @@ public final class ReplicationStep {
         }
     }
 
-    /** The outcome. */
+    /**
+ * The next state and the effects to execute.
+ */
     public record Next(State state, List<Effect> effects) {
         public Next {
             effects = List.copyOf(effects);
@@ -51,8 +51,9 @@ public final class ReplicationStep {
     }
 
     /**
-     * @param term of the leader that is to carry the effects out
-     */
+ * Decides the next step of every volume group, and adds a status update if one is due.
+ * @param term the term of the leader that executes the effects
+ */
     public Next step(State state, ApplicationView view, Moment now, Term term) {
         if (view.policy().isEmpty()) {
             Status before = view.application().status();

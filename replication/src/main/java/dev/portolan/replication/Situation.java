@@ -13,15 +13,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One group under the grant in force, at one moment: what every decider of its step looks at, and
- * how it words what it decides.
+ * The state of one volume group under its current grant. This is the input of the recovery deciders, and has factory methods for their decisions.
  */
 record Situation(StepContext context, GroupView group, Grant grant, Memory memory) {
     Situation with(Memory next) {
         return new Situation(context, group, grant, next);
     }
 
-    /** What the grant's primary was told last and says of it; empty where it was told nothing. */
+    /**
+ * Returns the primary's VolumeGroup, or empty if it has none or is unreachable.
+ */
     Optional<VolumeGroup> primaryPart() {
         return part(grant.primary());
     }
@@ -30,7 +31,9 @@ record Situation(StepContext context, GroupView group, Grant grant, Memory memor
         return Optional.ofNullable(group.parts().get(member));
     }
 
-    /** The generation that the primary cut when it stepped down under this epoch, for good. */
+    /**
+ * Returns the primary's final snapshot generation, if it has stepped down in the current epoch.
+ */
     Optional<Generation> lastCut() {
         return primaryPart()
                 .flatMap(part -> part.status().stepDown())
@@ -38,12 +41,16 @@ record Situation(StepContext context, GroupView group, Grant grant, Memory memor
                 .map(VolumeGroup.StepDown::generation);
     }
 
-    /** Whether a member's newest generation belongs to the history that the grant continues. */
+    /**
+ * Returns true if a member's newest generation is verified and belongs to the current history.
+ */
     boolean holdsLine(ClusterName member) {
         return part(member).map(part -> Line.has(grant, part.status())).orElse(false);
     }
 
-    /** How old a member's newest generation was; without end where it has none. */
+    /**
+ * Returns the age of a member's newest generation at {@code when}; effectively infinite if it has none.
+ */
     static Duration lagAt(VolumeGroup part, Instant when) {
         return part.status()
                 .cutTime()
@@ -51,7 +58,9 @@ record Situation(StepContext context, GroupView group, Grant grant, Memory memor
                 .orElse(Duration.ofSeconds(Long.MAX_VALUE / 2));
     }
 
-    /** The phase that a move is in, by what the grant was given for. */
+    /**
+ * Returns the phase to report until the primary is writable, which depends on the grant's cause.
+ */
     Phase moving() {
         return switch (Cause.of(grant.reason())) {
             case FIRST, RESTORE -> Phase.Protecting;
@@ -60,22 +69,30 @@ record Situation(StepContext context, GroupView group, Grant grant, Memory memor
         };
     }
 
-    /** Somebody may still write under an older epoch. */
+    /**
+ * Returns a decision for when the primary of an older epoch may still write.
+ */
     GroupStep unsettled(Phase phase, String reason) {
         return step(phase, reason, false, false);
     }
 
-    /** Nobody but the primary can write, and it does not yet, or not any more. */
+    /**
+ * Returns a decision for when only the primary may write, but it is not known to be writable.
+ */
     GroupStep fenced(Phase phase, String reason) {
         return step(phase, reason, false, true);
     }
 
-    /** The primary writes, and nobody else can. */
+    /**
+ * Returns a decision for when the primary is writable and all other members are fenced.
+ */
     GroupStep written(Phase phase, String reason) {
         return step(phase, reason, true, true);
     }
 
-    /** The right to write moves on, or stays under a new epoch. */
+    /**
+ * Returns a decision that grants the next epoch to {@code primary}, which may be the current primary.
+ */
     GroupStep raise(
             ClusterName primary, Generation floor, String reason, Phase phase, Effect.Tell tell) {
         return unsettled(phase, reason)

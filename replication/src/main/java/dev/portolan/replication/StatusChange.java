@@ -14,9 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** From one status to the next: whether it is worth a write, and what people are told. Pure. */
+/**
+ * The difference between two statuses of a protected application. Determines whether to write the status at once, and which events to record. Pure.
+ */
 record StatusChange(Status before, Status after) {
-    /** Whether more has changed than numbers that grow all the time. */
+    /**
+ * Returns true if anything other than generations, lags, timestamps and messages changed.
+ */
     boolean isNews() {
         return !withoutNumbers(before).equals(withoutNumbers(after));
     }
@@ -47,7 +51,9 @@ record StatusChange(Status before, Status after) {
                         .toList());
     }
 
-    /** The events that go with it. */
+    /**
+ * Returns the events for a changed primary, list of replicas, or phase.
+ */
     List<Effect> events(List<GroupStep> steps) {
         List<Effect> news = new ArrayList<>();
         if (!after.primary().equals(before.primary())) {
@@ -57,22 +63,14 @@ record StatusChange(Status before, Status after) {
                                     new Effect.Tell(
                                             Severity.Normal,
                                             "PrimaryMoved",
-                                            primary
-                                                    + " writes under epoch "
-                                                    + after.epoch()
-                                                    + ": "
-                                                    + steps.stream()
-                                                            .flatMap(step -> step.grant().stream())
-                                                            .map(Grant::reason)
-                                                            .distinct()
-                                                            .collect(Collectors.joining("; ")))));
+                                            primary + " is primary in epoch " + after.epoch() + ": " + steps.stream().flatMap(step -> step.grant().stream()).map(Grant::reason).distinct().collect(Collectors.joining("; ")))));
         }
         if (!members(after).equals(members(before))) {
             news.add(
                     new Effect.Tell(
                             Severity.Normal,
                             "ReplicasChosen",
-                            "copies are kept on " + members(after)));
+                            "replicating to " + members(after)));
         }
         if (!after.phase().equals(before.phase())) {
             boolean bad = after.phase().equals(Phase.Fenced.name());

@@ -14,8 +14,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What is written of a protected application: the worst of its groups counts. Pure. */
+/**
+ * Builds the status of a ProtectedApplication from the decisions for its volume groups. The group in the worst phase determines the phase and reason. Pure.
+ */
 final class StatusReport {
+    private static final String PROTECTED = "Protected";
+    private static final String RPO_MET = "RpoMet";
+    private static final String FENCED = "Fenced";
+
     private StatusReport() {}
 
     static Status of(StepContext context, Status before, List<GroupStep> steps) {
@@ -37,7 +43,7 @@ final class StatusReport {
         boolean isProtected = steps.stream().allMatch(step -> step.phase() == Phase.Protected);
         conditions =
                 Condition.of(
-                                ReplicationStep.PROTECTED,
+                                PROTECTED,
                                 isProtected,
                                 isProtected
                                         ? "Replicated"
@@ -60,11 +66,11 @@ final class StatusReport {
     /** Returns the status while the policy is missing: nothing is checked, so nothing is True. */
     static Status withoutPolicy(ProtectedApplication application, Instant now) {
         Status before = application.status();
-        String message = "there is no ReplicationPolicy " + application.spec().policyRef();
+        String message = "ReplicationPolicy " + application.spec().policyRef() + " not found";
         List<Condition> conditions =
-                Condition.of(ReplicationStep.PROTECTED, false, "NoPolicy", message, now)
+                Condition.of(PROTECTED, false, "NoPolicy", message, now)
                         .mergeInto(before.conditions());
-        for (String type : List.of(ReplicationStep.RPO_MET, ReplicationStep.FENCED)) {
+        for (String type : List.of(RPO_MET, FENCED)) {
             conditions =
                     new Condition(type, "Unknown", "NoPolicy", message, now).mergeInto(conditions);
         }
@@ -81,7 +87,7 @@ final class StatusReport {
      * @param confirmed whether an agent has ever reported writing under a lease
      */
     private static Condition fenced(List<GroupStep> steps, boolean confirmed, Instant now) {
-        String type = ReplicationStep.FENCED;
+        String type = FENCED;
         if (!confirmed) {
             return Condition.of(
                     type,
@@ -94,10 +100,12 @@ final class StatusReport {
                 ? Condition.of(
                         type, true, "OneWriter", "only the primary of the epoch can write", now)
                 : Condition.of(
-                        type, false, "Moving", "the lease of an older epoch may still run", now);
+                        type, false, "Moving", "the lease of an older epoch may still be valid", now);
     }
 
-    /** From best to worst. */
+    /**
+ * Orders phases from best to worst.
+ */
     private static final Comparator<Phase> SEVERITY =
             Comparator.comparingInt(phase ->
                     switch (phase) {
@@ -108,7 +116,9 @@ final class StatusReport {
                         case Fenced -> 4;
                     });
 
-    /** Where every group is written; empty while one is not, or while they are apart. */
+    /**
+ * Returns the member on which all groups are writable, or empty if there is no such member.
+ */
     private static Optional<ClusterName> commonPrimary(List<GroupStep> steps) {
         List<ClusterName> primaries =
                 steps.stream()
@@ -130,7 +140,7 @@ final class StatusReport {
         int wanted = context.policy().replicas();
         if (cuts.size() < wanted) {
             return new Condition(
-                    ReplicationStep.RPO_MET,
+                    RPO_MET,
                     "Unknown",
                     "NoGeneration",
                     cuts.size() + " of " + wanted + " replicas hold a complete generation",
@@ -139,14 +149,10 @@ final class StatusReport {
         Duration lag = Duration.between(cuts.get(wanted - 1), now);
         boolean met = lag.compareTo(context.policy().rpoDuration()) <= 0;
         return Condition.of(
-                ReplicationStep.RPO_MET,
+                RPO_MET,
                 met,
                 met ? "Fresh" : "Behind",
-                "the newest copies are "
-                        + lag.toSeconds()
-                        + " s old, "
-                        + context.policy().rpo()
-                        + " are aimed at",
+                "the replication lag is " + lag.toSeconds() + " s; the RPO is " + context.policy().rpo(),
                 now);
     }
 }

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The primary has its order: it writes, and copies are kept where they were chosen. Pure. */
+/**
+ * Decides the next step of a volume group whose primary has been promoted: starts a failover or failback if one is due, and otherwise keeps the members' specs up to date. Pure.
+ */
 final class SteadyState {
     private final Failback failback;
 
@@ -36,7 +38,7 @@ final class SteadyState {
         if (!writable) {
             String why =
                     part.status().equals(VolumeGroup.Status.EMPTY)
-                            ? "no volume agent has answered there"
+                            ? "the primary's volume agent has not reported a status"
                             : part.status().message();
             return situation
                     .fenced(situation.moving(), grant.reason() + (why.isEmpty() ? "" : "; " + why))
@@ -52,11 +54,11 @@ final class SteadyState {
         if (complete >= situation.context().policy().replicas()) {
             return situation.written(
                     Phase.Protected,
-                    "written on " + grant.primary() + " under epoch " + grant.epoch());
+                    grant.primary() + " is primary in epoch " + grant.epoch());
         }
         String shortfall = orders.choice().shortfall();
         return situation.written(
                 Phase.Protecting,
-                shortfall.isEmpty() ? "waits for complete generations on " + replicas : shortfall);
+                shortfall.isEmpty() ? "waiting for a complete generation on " + replicas : shortfall);
     }
 }

@@ -11,13 +11,17 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** What is the same for every group of a step. */
+/**
+ * The input that all volume groups of an application share during one reconciliation.
+ */
 record StepContext(ApplicationView view, ReplicationPolicy.Spec policy, Term term, Moment now) {
     ProtectedApplication application() {
         return view.application();
     }
 
-    /** Where other groups of the application have gone, so that all go to one place. */
+    /**
+ * Returns the primary of the sibling group with the highest epoch. Used to keep all groups of an application on one member.
+ */
     Optional<ClusterName> placeOfOthers(GroupView group) {
         return view.groups().stream()
                 .filter(other -> !other.name().equals(group.name()))
@@ -26,7 +30,9 @@ record StepContext(ApplicationView view, ReplicationPolicy.Spec policy, Term ter
                 .map(Grant::primary);
     }
 
-    /** How long a lease lasts by the policy, in the whole seconds that a Lease knows. */
+    /**
+ * Returns the policy's lease TTL, rounded up to whole seconds as a Kubernetes Lease requires.
+ */
     Duration leaseTtl() {
         Duration ttl = policy.fencing().ttl();
         return Duration.ofSeconds(Math.max(1, ttl.plusMillis(999).toSeconds()));

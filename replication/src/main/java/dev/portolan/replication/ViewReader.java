@@ -44,7 +44,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Gathers what a step is decided on, from the store, the log and the members. */
+/**
+ * Reads an {@link ApplicationView} from the store, the Raft log and the member clusters.
+ */
 final class ViewReader {
     private static final Logger LOG = LoggerFactory.getLogger(ViewReader.class);
 
@@ -134,7 +136,10 @@ final class ViewReader {
                 parts);
     }
 
-    /** Asks all at once; who has not answered in time counts as not reachable for this step. */
+    /**
+ * Queries the members in parallel and adds their VolumeGroup objects to the given map.
+ * @return the members that responded within the timeout
+ */
     private Set<ClusterName> ask(
             GroupName name, List<ClusterName> asked, Map<ClusterName, VolumeGroup> parts)
             throws InterruptedException {
@@ -155,11 +160,11 @@ final class ViewReader {
                 LOG.debug("event=member-slow member={} group={}", member, name);
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof MemberException)) {
-                    LOG.warn("event=part-unread member={} group={}", member, name, e);
+                    LOG.warn("event=volume-group-read-failed member={} group={}", member, name, e);
                 }
             } catch (DocumentException e) {
                 LOG.warn(
-                        "event=part-unreadable member={} group={} reason=\"{}\"",
+                        "event=volume-group-invalid member={} group={} reason=\"{}\"",
                         member,
                         name,
                         e.getMessage());
@@ -190,7 +195,9 @@ final class ViewReader {
         return store.get(key, ReadLevel.LOCAL);
     }
 
-    /** An object that does not parse is as if it were not there; admission has told its author. */
+    /**
+ * Parses an object, and treats an invalid one as absent. Reporting it to its author is left to admission.
+ */
     private static <T> Optional<T> parse(StoredObject stored, Function<Document, T> reader) {
         try {
             return Optional.of(reader.apply(stored.content()));

@@ -17,11 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What never changes in {@link FencingSimulation}: the application, its policy and its place. */
+/**
+ * The fixed objects of {@link FencingSimulation}: the application, its policy and its placement.
+ */
 final class FencingScene {
     static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
 
-    /** What the clocks of leaders show when the simulation begins. */
+    /**
+ * The leaders' wall-clock time at the start of the simulation.
+ */
     static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
     static final List<ClaimStorage> CLAIMS =

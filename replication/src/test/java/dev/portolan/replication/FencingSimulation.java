@@ -13,20 +13,23 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Leaders and agents as they are, over a network, clocks and disks that are not: one thread,
- * virtual time, every choice from one seed. Faults: new leaders while old ones go on, messages lost
- * and late, members cut off, members that stand still, clocks that run apart; and a control cluster
- * that is restored from a backup.
+ * A deterministic simulation of the fencing protocol. Runs the real reconciler and the agents' real fencing logic on one thread in virtual time; one seed determines every choice.
+ * 
+ * <p>Injected faults: overlapping leaders, lost and delayed messages, partitioned, paused and restarted members, clock drift, and restores of the control cluster from a backup.
  */
 final class FencingSimulation implements SimulatedAgent.World {
     private static final List<String> NAMES = List.of("a", "b", "c");
 
-    /** Longer than a lease and the drift of clocks: nobody restores faster. */
+    /**
+ * A restore is assumed to take longer than a lease plus the clock drift.
+ */
     private static final long RESTORING = 4_000;
 
     private final Random random;
 
-    /** In milliseconds. */
+    /**
+ * The virtual clock, in milliseconds.
+ */
     private final VirtualTime time = new VirtualTime();
 
     private final SimulatedControl control = new SimulatedControl();
@@ -37,8 +40,8 @@ final class FencingSimulation implements SimulatedAgent.World {
     private boolean faults = true;
 
     /**
-     * @param restores whether the control cluster is lost and restored now and then
-     */
+ * @param restores whether to also destroy and restore the control cluster at random
+ */
     FencingSimulation(long seed, boolean restores) {
         this.restores = restores;
         random = new Random(seed);
@@ -55,7 +58,9 @@ final class FencingSimulation implements SimulatedAgent.World {
         every(1, () -> history.open(time.now(), members.open()), 37);
     }
 
-    /** Runs with faults, then without until the writer is home again. */
+    /**
+ * Runs with faults, then without, so that the group can fail back to the preferred member.
+ */
     void run(long faultyMillis, long calmMillis) {
         at(400, this::fault);
         time.pass(faultyMillis);
@@ -124,7 +129,7 @@ final class FencingSimulation implements SimulatedAgent.World {
                 });
     }
 
-    // What agents see of the world.
+    // The environment of the simulated agents.
 
     @Override
     public long now() {

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever fails, and in whatever order: one writer, and nothing acknowledged is forged. */
+/**
+ * Checks over many random fault schedules that there is at most one writer, and that every new primary starts from a prefix of the write history.
+ */
 class FencingSimulationTest {
     private static final int SEEDS = 200;
 
@@ -20,10 +22,12 @@ class FencingSimulationTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             moves += run(seed, false).moves();
         }
-        assertThat(moves).as("changes of ownership over %d seeds", SEEDS).isGreaterThan(3 * SEEDS);
+        assertThat(moves).as("grants over %d seeds", SEEDS).isGreaterThan(3 * SEEDS);
     }
 
-    /** Seeds that have found something once. */
+    /**
+ * Replays seeds that exposed a bug.
+ */
     @ParameterizedTest
     @ValueSource(longs = {35})
     void seedsThatFailedOnceDoNotFailAgain(long seed) {
@@ -38,7 +42,9 @@ class FencingSimulationTest {
         }
     }
 
-    /** Where not all were asked who wrote last, or epochs were left out. */
+    /**
+ * Replays seeds where a restore did not query every member, or skipped epochs.
+ */
     @ParameterizedTest
     @ValueSource(longs = {80, 207, 449, 532, 2621})
     void restoresThatFailedOnceDoNotFailAgain(long seed) {
@@ -51,7 +57,7 @@ class FencingSimulationTest {
         assertThat(simulation.history().violations()).isEmpty();
         assertThat(simulation.history().writes()).as("writes of seed %d", seed).isPositive();
         assertThat(simulation.status().primary())
-                .as("seed %d: the writer comes home: %s", seed, simulation.status())
+                .as("seed %d: primary after failback: %s", seed, simulation.status())
                 .contains(new ClusterName("a"));
         assertThat(simulation.status().phase())
                 .as("seed %d: %s", seed, simulation.status())

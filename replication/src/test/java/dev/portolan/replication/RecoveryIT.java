@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A database's journal survives its member, byte for byte. */
+/**
+ * Tests failover, failback and restore with real agents, directories and sockets, by comparing a database's journal byte for byte.
+ */
 @Timeout(90)
 class RecoveryIT {
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -103,7 +105,7 @@ class RecoveryIT {
                 await().atMost(SOON).until(() -> lon.epochs().contains(new Epoch(2)));
                 federation.restore(backup, 100);
                 await().atMost(SOON)
-                        .until(() -> federation.status().reason().contains("waits for fra"));
+                        .until(() -> federation.status().reason().contains("waiting for fra"));
                 await().atMost(SOON).until(() -> lon.lastDenial().isPresent());
                 fra.resume();
                 federation.heal("fra");
@@ -111,7 +113,7 @@ class RecoveryIT {
                 untilPrimary(federation, "fra", 3);
                 await().atMost(SOON).until(() -> fra.epochs().contains(new Epoch(3)));
                 assertThat(federation.events())
-                        .anyMatch(event -> event.startsWith("WriterFoundAgain: restore: lon"));
+                        .anyMatch(event -> event.startsWith("WriterFoundAgain: restore: the members report lon"));
                 assertThat(fra.content()).startsWith(lon.content());
             }
         }
@@ -156,7 +158,9 @@ class RecoveryIT {
         }
     }
 
-    /** A pod that appends a line every few milliseconds, as far as the gate lets it. */
+    /**
+ * A stand-in for a pod that tries to append a line through the write gate every 10 ms.
+ */
     private static final class Journal implements AutoCloseable {
         private final Federation federation;
         private final String member;
@@ -184,7 +188,7 @@ class RecoveryIT {
                     }
                 }
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt(); // the test is over
+                Thread.currentThread().interrupt(); // The test has ended.
             }
         }
 

@@ -108,7 +108,7 @@ class ReplicationPlannerTest {
                         aCluster("vir"));
         assertThat(choice.replicas()).isEmpty();
         assertThat(choice.shortfall())
-                .startsWith("0 of 1 replicas have a place: ")
+                .startsWith("0 of 1 replicas could be placed: ")
                 .contains("muc shares region aws/eu-central")
                 .contains("lon is not ready")
                 .contains("vir has no default storage class");
@@ -157,7 +157,9 @@ class ReplicationPlannerTest {
         return new ReplicationPolicy.Spec("5m", replicas, spreadBy, null, null, Map.of());
     }
 
-    /** {@code refusedBy}: what the scheduler's verdict on lon says; nothing where empty. */
+    /**
+ * @param refusedBy the scheduler filter that rejects the cluster "lon", or an empty string
+ */
     private ReplicationPlanner.Choice choose(
             ReplicationPolicy.Spec policy,
             List<String> current,

@@ -12,11 +12,12 @@ import dev.portolan.replication.lease.VolumeLease;
 import java.util.Optional;
 
 /**
- * What the control cluster of {@link FencingSimulation} has stored: the group's grant and lease,
- * and the application's status. It can be lost, and then be restored from its newest backup.
+ * The control cluster's stored state in {@link FencingSimulation}: the grant, the lease and the application status. Can be destroyed and restored from the latest backup.
  */
 final class SimulatedControl {
-    /** What a backup has of the group; its lease is not kept. */
+    /**
+ * The content of a backup. Leases are not backed up.
+ */
     private record Backup(Optional<Grant> grant, ProtectedApplication.Status status) {}
 
     private final FakeEpochs epochs = new FakeEpochs();
@@ -24,7 +25,9 @@ final class SimulatedControl {
     private Optional<VolumeLease> lease = Optional.empty();
     private long leaseRevision;
 
-    /** Rises when the control cluster is lost: what its leaders still wanted of it is void. */
+    /**
+ * Incremented when the control cluster is destroyed, which cancels its leaders' pending actions.
+ */
     private int era;
 
     private boolean isLost;
@@ -49,10 +52,9 @@ final class SimulatedControl {
     }
 
     /**
-     * Stores a lease, unless the one before has changed since.
-     *
-     * @param expected the version that it replaces; empty where there is none yet
-     */
+ * Stores a lease, and returns false on a revision conflict.
+ * @param expected the revision to replace, or empty to create the lease
+ */
     boolean store(VolumeLease next, Optional<Revision> expected) {
         if (!expected.equals(lease().map(SeenLease::revision))) {
             return false;
@@ -82,7 +84,9 @@ final class SimulatedControl {
         backup = new Backup(grant(), status);
     }
 
-    /** Whether it is lost by this: not while it is lost already, or has no backup of a grant. */
+    /**
+ * Destroys the control cluster. Does nothing and returns false if it is already destroyed or no backup has a grant.
+ */
     boolean lose() {
         if (isLost || backup.grant().isEmpty()) {
             return false;
@@ -92,7 +96,9 @@ final class SimulatedControl {
         return true;
     }
 
-    /** Everything after the newest backup is forgotten, but not by the members. */
+    /**
+ * Rolls back to the latest backup. The members keep their newer state.
+ */
     void restore() {
         epochs.restore(FencingScene.GROUP, backup.grant().map(Grant::restored));
         status = backup.status();

@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The leaders of {@link FencingSimulation}, new ones and those that have not found out yet: each
- * looks, lets {@link ReplicationStep} decide, and carries that out bit by bit while others do too.
+ * The current and deposed leaders of {@link FencingSimulation}. Each runs {@link ReplicationStep} and executes the effects with random delays, so that leaders interleave.
  */
 final class SimulatedLeaders {
     private static final long LOOK = 300;
@@ -51,16 +50,17 @@ final class SimulatedLeaders {
         this.history = history;
     }
 
-    /** How often the right to write was given to somebody. */
+    /**
+ * Returns the number of grants committed.
+ */
     int moves() {
         return moves;
     }
 
     /**
-     * Begins a new term; its leader does nothing where the control cluster is lost.
-     *
-     * @param terms how many terms later it is
-     */
+ * Starts a new term and, unless the control cluster is destroyed, its leader.
+ * @param terms the amount to add to the term
+ */
     void elect(int terms) {
         term += terms;
         if (!control.isLost()) {
@@ -68,10 +68,12 @@ final class SimulatedLeaders {
         }
     }
 
-    /** A leader looks and acts until some time after another one has been elected. */
+    /**
+ * Reconciles once and schedules the next run. A deposed leader keeps running for a random time.
+ */
     private void lead(long myTerm, ReplicationStep.State state) {
         if (myTerm < term && world.random().nextInt(4) == 0) {
-            return; // has found out at last
+            return; // The leader notices that it was deposed.
         }
         ReplicationStep.Next next =
                 step.step(
@@ -112,7 +114,9 @@ final class SimulatedLeaders {
         return control.lease().isEmpty() && control.grant().filter(Grant::isRestored).isPresent();
     }
 
-    /** Happens if the control cluster is still the same by then. */
+    /**
+ * Schedules an action that is dropped if the control cluster is destroyed first.
+ */
     private void within(long delay, Runnable action) {
         int era = control.era();
         world.at(
@@ -140,7 +144,7 @@ final class SimulatedLeaders {
                                 }
                             });
             case Effect.Order order -> {
-                // A request that timed out may still arrive, and late.
+                // A request that timed out may still be delivered later.
                 long late = world.random().nextInt(12) == 0 ? world.random().nextInt(4_000) : 0;
                 if (!members.isMessageLost()) {
                     world.at(delay + late, () -> deliver(order, myTerm));

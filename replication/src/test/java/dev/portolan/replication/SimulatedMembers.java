@@ -16,11 +16,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The members of {@link FencingSimulation}: their agents, the network between them, and which of
- * them the control cluster takes for ready.
+ * The member clusters of {@link FencingSimulation}: their agents, the network between them, and their readiness as seen by the control cluster.
  */
 final class SimulatedMembers {
-    /** How often the control cluster looks whether it hears of a member. */
     static final long OBSERVED_EVERY = 250;
 
     private static final long LOST_AFTER = 1500;
@@ -37,10 +35,9 @@ final class SimulatedMembers {
     }
 
     /**
-     * Adds a member that has been ready for long.
-     *
-     * @param rate how fast its clock runs
-     */
+ * Adds a member that has been ready for ten seconds.
+ * @param rate the speed of its clock relative to virtual time
+ */
     SimulatedAgent join(ClusterName member, double rate) {
         var agent = new SimulatedAgent(member, world, rate);
         agents.put(member, agent);
@@ -57,7 +54,9 @@ final class SimulatedMembers {
         return agents.get(member);
     }
 
-    /** Whose gates let their pods write. */
+    /**
+ * Returns the members whose write gate is open.
+ */
     List<ClusterName> open() {
         return agents.keySet().stream().filter(member -> agents.get(member).isOpen()).toList();
     }
@@ -70,7 +69,9 @@ final class SimulatedMembers {
         cutOff.remove(member);
     }
 
-    /** Everybody is connected and runs. */
+    /**
+ * Ends all partitions and pauses.
+ */
     void heal() {
         cutOff.clear();
         agents.values().forEach(SimulatedAgent::resume);
@@ -80,12 +81,16 @@ final class SimulatedMembers {
         return cutOff.contains(member);
     }
 
-    /** Whether a message gets through to a member, or from it. */
+    /**
+ * Decides whether one message to or from a member is delivered.
+ */
     boolean isReached(ClusterName member) {
         return !isCutOff(member) && !isMessageLost();
     }
 
-    /** One message in ten, while there are faults. */
+    /**
+ * Drops one message in ten while faults are enabled.
+ */
     boolean isMessageLost() {
         return !world.isCalm() && world.random().nextInt(10) == 0;
     }
@@ -105,7 +110,9 @@ final class SimulatedMembers {
         return ready.get(member);
     }
 
-    /** As the control cluster has them. */
+    /**
+ * Returns the MemberCluster objects as the control cluster would store them.
+ */
     Map<ClusterName, MemberCluster> clusters() {
         Map<ClusterName, MemberCluster> clusters = new HashMap<>();
         for (ClusterName name : agents.keySet()) {

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What really happened, in the order of real time, and the checks over it: one writer for each
- * epoch, no write under an old epoch after one under a newer, no two gates open at once, and every
- * promotion from a true prefix of what the history before it has written.
+ * The invariant checker of the fencing simulation. Records events in true time order, and checks that each epoch has one writer, writes never go back to an older epoch, at most one gate is open, and every promotion starts from a prefix of the earlier writes.
  */
 final class WriteHistory {
     private final long seed;
     private final Map<Long, ClusterName> writers = new HashMap<>();
     private final Map<Long, Grant> grants = new HashMap<>();
 
-    /** The content that each epoch started from, and what was written after that. */
+    /**
+ * For each epoch, the initial volume content followed by that epoch's writes.
+ */
     private final Map<Long, List<Integer>> lines = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
@@ -41,7 +41,7 @@ final class WriteHistory {
         highest = Math.max(highest, epoch);
         ClusterName writer = writers.computeIfAbsent(epoch, first -> member);
         if (!writer.equals(member)) {
-            violate(now, member + " wrote under epoch " + epoch + " beside " + writer);
+            violate(now, member + " wrote in epoch " + epoch + ", and so did " + writer);
         }
         if (!grants.containsKey(epoch) || !grants.get(epoch).primary().equals(member)) {
             violate(now, member + " wrote without the grant of epoch " + epoch);
@@ -58,16 +58,18 @@ final class WriteHistory {
     void promoted(ClusterName member, long epoch, List<Integer> content) {
         List<Integer> before = lines.getOrDefault(previous(epoch), List.of());
         if (content.size() > before.size() || !before.subList(0, content.size()).equals(content)) {
-            violate(epoch, member + " was promoted to what is no prefix of the history");
+            violate(epoch, member + " was promoted with content that is not a prefix of the history");
         }
         Grant grant = grants.get(epoch);
         if (grant.reason().startsWith("failback:") && content.size() != before.size()) {
-            violate(epoch, "a planned move lost " + (before.size() - content.size()) + " writes");
+            violate(epoch, "a failback lost " + (before.size() - content.size()) + " writes");
         }
         lines.put(epoch, new ArrayList<>(content));
     }
 
-    /** The newest epoch before this one under which anything was. */
+    /**
+ * Returns the latest earlier epoch that had a promotion or a write, or 0.
+ */
     private long previous(long epoch) {
         return lines.keySet().stream().filter(known -> known < epoch).max(Long::compare).orElse(0L);
     }

@@ -20,8 +20,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * From standings to replicas: selects among the ranked candidates, divides, and keeps what fits
- * nowhere else.
+ * Assigns a workload's replicas to ranked clusters, by duplicating or dividing them as the policy says. Running replicas that fit nowhere else stay in place. One instance serves one decision.
  */
 final class Allotting {
     private final Profile profile;
@@ -33,7 +32,9 @@ final class Allotting {
     private final int[] ranked;
     private final Allotment allotment;
 
-    /** Duplicated replicas of clusters that get none at all, since quotas are used up. */
+    /**
+ * In Duplicate mode, the replicas of clusters that get none because the quota is exhausted.
+ */
     private int shutOut;
 
     Allotting(Profile profile, Standings standings) {
@@ -75,9 +76,8 @@ final class Allotting {
     }
 
     /**
-     * For what asks for no pods: everywhere when duplicated; divided, where it is, else at the
-     * best.
-     */
+ * Places an object without replicas. Duplicate mode uses all candidates; Divide mode keeps the current clusters, or else takes the best one.
+ */
     private void choosePlaces() {
         if (rule.mode() == ReplicaRule.Mode.Duplicate) {
             Arrays.stream(ranked).limit(most()).forEach(allotment::choose);
@@ -89,15 +89,16 @@ final class Allotting {
                 .forEach(allotment::choose);
     }
 
-    /** How many there may be in all, by the quotas. */
+    /**
+ * Returns the desired replica count, capped by the quotas.
+ */
     private int admitted() {
         return Math.min(replicas, scene.allowance().inAll());
     }
 
     /**
-     * Those that hold all of them come first, where not every cluster is to have them. Of groups of
-     * clusters the first counts that can hold any.
-     */
+ * Duplicates to the first cluster group that can take any replica, preferring clusters that fit a full copy.
+ */
     private void duplicate(Spreading spreading) {
         int[] able = Arrays.stream(ranked).filter(c -> standings.cap(c) > 0).toArray();
         int[] wholeFirst =
@@ -117,7 +118,9 @@ final class Allotting {
         }
     }
 
-    /** What is there stays; what the quotas leave beside it goes to the best. */
+    /**
+ * Keeps the current replicas, then gives the remaining quota to the best clusters.
+ */
     private void duplicateTo(int[] clusters) {
         int left = scene.allowance().inAll();
         for (int c : clusters) {
@@ -135,7 +138,9 @@ final class Allotting {
         }
     }
 
-    /** Fills one group of clusters after the other. */
+    /**
+ * Fills the cluster groups in order.
+ */
     private void divide(Spreading spreading) {
         for (BitSet group : groups()) {
             int[] free =
@@ -150,7 +155,9 @@ final class Allotting {
         allotment.holdBack(replicas - admitted());
     }
 
-    /** In the order in which they are filled. */
+    /**
+ * Returns the policy's cluster groups in fill order, or one group of all clusters.
+ */
     private List<BitSet> groups() {
         return policy.clusterGroups().isEmpty()
                 ? List.of(scene.fleet().allowed(ClusterAffinity.ANY))
@@ -169,7 +176,9 @@ final class Allotting {
                 rule);
     }
 
-    /** The last one is always by cluster. */
+    /**
+ * Returns the spread rules, outermost first. The last one is always by cluster.
+ */
     private List<SpreadRule> levels() {
         if (policy.spread().isEmpty()) {
             return List.of(
@@ -183,9 +192,8 @@ final class Allotting {
     }
 
     /**
-     * By cluster the weight of the first entry that names it; 1 for all where the policy gives
-     * none.
-     */
+ * Returns each cluster's weight from the first matching policy entry, or all ones if the policy uses no weights.
+ */
     private int[] weights() {
         int[] weights = new int[scene.size()];
         if (rule.division() != ReplicaRule.Division.Weighted || rule.weights().isEmpty()) {
@@ -200,13 +208,9 @@ final class Allotting {
     }
 
     /**
-     * Never make things worse: replicas that found no place stay where they are, unless they must
-     * not run there; first where they may stay, then where they are to leave, at last where nobody
-     * answers.
-     *
-     * @return how many were left where nobody answers: they hold their place there, but count as
-     *     unplaced
-     */
+ * Leaves replicas that fit nowhere else on their current cluster, unless it is forbidden. Prefers candidates, then clusters under eviction, then clusters that are not ready.
+ * @return the number left on lost clusters; they stay assigned but count as unplaced
+ */
     private int keepWhatFitsNowhereElse() {
         boolean divided =
                 rule.mode() == ReplicaRule.Mode.Divide && replicas > 0 && !isIndivisible();
@@ -230,11 +234,9 @@ final class Allotting {
     }
 
     /**
-     * Leaves refused replicas that no other cluster takes where they are, so that they start as
-     * soon as the refusal ends.
-     *
-     * @return their number; they hold their place, but count as unplaced
-     */
+ * Leaves refused replicas in place if no other cluster takes them, so that they start as soon as the refusal ends.
+ * @return their number; they stay assigned but count as unplaced
+ */
     private int keepRefused() {
         boolean divided = rule.mode() == ReplicaRule.Mode.Divide;
         int total = 0;
@@ -275,9 +277,8 @@ final class Allotting {
     }
 
     /**
-     * Divided: what is nowhere. Duplicated: what is missing in the clusters chosen, or all where
-     * none is.
-     */
+ * Returns the number of unassigned replicas. In Duplicate mode this is the shortfall summed over the target clusters, or one full copy if nothing is placed.
+ */
     private int unplaced() {
         int placed = allotment.placed();
         if (rule.mode() == ReplicaRule.Mode.Divide) {

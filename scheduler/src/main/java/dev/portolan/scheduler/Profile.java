@@ -38,12 +38,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a scheduler is made of. A new filter, score or division is one class and one line here.
- *
- * @param filters in the order in which they are asked; of equally strict refusals the first is the
- *     one that is told
- * @param scores in the order in which they are told
- * @param divisions one for each way to divide
+ * The filters, scorers and division strategies that a scheduler runs, like a kube-scheduler profile. Register new ones in {@link #standard}.
+ * @param filters in evaluation order; of equally strict rejections, the first is reported
+ * @param scores in the order in which explanations list them
+ * @param divisions a strategy for every division that a policy can name
  */
 public record Profile(
         List<Filter> filters, List<Score> scores, Map<ReplicaRule.Division, Division> divisions) {
@@ -53,12 +51,14 @@ public record Profile(
         divisions = Map.copyOf(divisions);
         for (ReplicaRule.Division division : ReplicaRule.Division.values()) {
             if (!divisions.containsKey(division)) {
-                throw new IllegalArgumentException("no division for " + division);
+                throw new IllegalArgumentException("the profile has no division strategy for " + division);
             }
         }
     }
 
-    /** The built-in parts. Cheap filters come first. */
+    /**
+ * Returns the built-in profile. Cheap filters come first.
+ */
     public static Profile standard() {
         return new Profile(
                 List.of(

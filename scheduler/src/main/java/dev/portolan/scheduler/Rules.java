@@ -16,9 +16,9 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * By how much replicas in clusters break the rules of their policy: spread, division, limits, the
- * order of the groups of clusters. Even division is a skew of at most 1 on every level; Pack is as
- * few clusters as the spread allows; by Capacity it is no fewer clusters than there are. Immutable.
+ * Measures how far an assignment of replicas deviates from its policy: spread, division, per-cluster limits and the order of cluster groups. The scheduler and the rebalancer share this measure.
+ * 
+ * <p>{@code Even} requires a skew of at most 1 on every level. {@code Pack} requires as few clusters as the spread allows. {@code Capacity} requires at least as many clusters as are in use now. Immutable.
  */
 public final class Rules {
     private static final int ROOT = 0;
@@ -26,33 +26,37 @@ public final class Rules {
     private final List<SpreadRule> levels;
     private final ReplicaRule.Division division;
 
-    /** By level and cluster: the first cluster of its group, within the groups around it. */
+    /**
+ * By level and cluster: the cluster's group, identified by its first cluster. Groups nest within their parents.
+ */
     private final int[][] groups;
 
-    /** By level and group around it: how many groups could be used. */
+    /**
+ * By level and parent group: the number of groups with an allowed cluster.
+ */
     private final int[][] usable;
 
     /**
-     * By level and group around it: the number of groups that can satisfy the inner minimums, if
-     * the scheduler confines itself to them; otherwise 0.
-     */
+ * By level and parent group: the number of groups that can satisfy the inner minimums, if the scheduler restricts itself to them; otherwise 0.
+ */
     private final int[][] complete;
 
     private final SpreadTopology topology;
 
-    /** By cluster: what each replica there breaks, since it belongs somewhere else. */
+    /**
+ * By cluster: the violations that each replica there adds because it belongs elsewhere.
+ */
     private final int[] misplaced;
 
     private final int[] least;
     private final int[] most;
 
-    /** Clusters that are in use so far. */
     private final int width;
 
     /**
-     * @param allowed clusters that may take replicas
-     * @param leaving clusters that replicas are to leave
-     */
+ * @param allowed the clusters that may take replicas
+ * @param leaving the clusters from which replicas should be evicted
+ */
     public Rules(
             Fleet fleet, PlacementPolicy.Spec policy, BitSet allowed, BitSet leaving, int width) {
         this.levels = levels(policy);
@@ -109,7 +113,9 @@ public final class Rules {
                 : Math.min(complete[level][around], topology.mostGroups(level, replicas));
     }
 
-    /** By how much a decision breaks them, which only a want of room makes it do. */
+    /**
+ * Returns the violations of a decision that ran short of capacity, and 0 for any other decision.
+ */
     static long broken(Standings standings, Allotment allotment) {
         Scene scene = standings.scene();
         ReplicaRule rule = scene.request().policy().spec().replicas();
@@ -138,7 +144,9 @@ public final class Rules {
                 : 0;
     }
 
-    /** The last one is always by cluster. */
+    /**
+ * Returns the spread rules, outermost first. The last one is always by cluster.
+ */
     private static List<SpreadRule> levels(PlacementPolicy.Spec policy) {
         ReplicaRule rule = policy.replicas();
         if (policy.spread().isEmpty()) {
@@ -183,7 +191,9 @@ public final class Rules {
         return level == 0 ? ROOT : groups[level - 1][cluster];
     }
 
-    /** Replicas overflow into later groups, and each counts by how late the group is. */
+    /**
+ * Returns the index of the first cluster group that contains the cluster. It is the penalty for a replica that overflows there.
+ */
     private static int group(Fleet fleet, PlacementPolicy.Spec policy, int cluster) {
         for (int i = 0; i < policy.clusterGroups().size(); i++) {
             if (fleet.allowed(policy.clusterGroups().get(i).clusterAffinity()).get(cluster)) {
@@ -194,10 +204,9 @@ public final class Rules {
     }
 
     /**
-     * By how much they are broken.
-     *
-     * @param shares replicas by cluster
-     */
+ * Returns the total deviation from the rules, or 0 if all are met.
+ * @param shares replicas by cluster
+ */
     public long broken(int[] shares) {
         long broken = 0;
         int used = 0;
@@ -232,7 +241,9 @@ public final class Rules {
         return broken;
     }
 
-    /** The fewest clusters that the spread asks for. */
+    /**
+ * Returns the minimum number of clusters that the spread rules require.
+ */
     private int needed(int replicas) {
         long needed = 1;
         for (SpreadRule rule : levels) {
@@ -242,11 +253,10 @@ public final class Rules {
     }
 
     /**
-     * On one level.
-     *
-     * @param outer replicas in the groups around
-     * @param inner replicas in the groups of this level
-     */
+ * Counts the violations of one spread level.
+ * @param outer replicas by parent group
+ * @param inner replicas by group of this level
+ */
     private long broken(int level, int[] outer, int[] inner) {
         SpreadRule rule = levels.get(level);
         int skew = division == ReplicaRule.Division.Even ? 1 : rule.maxSkew();

@@ -15,9 +15,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Decides where a workload goes: filters, scores, selection, division. Words are made only when
- * somebody reads them. Pure, but that it remembers the arrays of the members that it saw last; safe
- * for use by many threads. The cost grows with the number of clusters, times their node shapes.
+ * The entry point of the placement algorithm: filters and scores the member clusters, then assigns a workload's replicas to them.
+ * 
+ * <p>Deterministic and thread-safe. The only state is a cached index of the last member list. A decision takes time proportional to clusters times node shapes.
  */
 public final class Scheduler implements PlacementDecider {
     private final Profile profile;
@@ -27,7 +27,9 @@ public final class Scheduler implements PlacementDecider {
         this.profile = profile;
     }
 
-    /** A scheduler of the built-in parts. */
+    /**
+ * Returns a scheduler with the built-in profile.
+ */
     public static Scheduler standard() {
         return new Scheduler(Profile.standard());
     }

@@ -11,10 +11,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The tree of groups that a policy's spread rules make of a fleet. Clusters are positions in the
- * fleet. Each method visits a cluster at most once per level.
- *
- * @param levels the rules from the outside in; the last one is by cluster
+ * The tree of failure domains, such as regions and zones, that a policy's spread rules define over a fleet. Clusters are fleet indexes. Each method visits a cluster at most once per level.
+ * @param levels the rules, outermost first; the last one is by cluster
  */
 record SpreadTopology(Fleet fleet, List<SpreadRule> levels) {
     /** Splits ranked clusters into the groups of a level, in the order of their best clusters. */
@@ -27,7 +25,9 @@ record SpreadTopology(Fleet fleet, List<SpreadRule> levels) {
         return groups.values().stream().map(group -> group.build().toArray()).toList();
     }
 
-    /** Returns the largest sum of {@code each} that the maximums from {@code level} on allow. */
+    /**
+ * Returns the largest sum of {@code perCluster} that the {@code maxGroups} limits from {@code level} inward allow.
+ */
     int held(int level, int[] clusters, int[] each) {
         IntStream held =
                 level == levels.size() - 1
@@ -73,10 +73,9 @@ record SpreadTopology(Fleet fleet, List<SpreadRule> levels) {
     }
 
     /**
-     * Returns true if a level may use only {@code count} of its groups.
-     *
-     * @param floors the least replicas of each cluster
-     */
+ * Returns true if a level may use only {@code count} of its groups.
+ * @param floors the minimum replicas of each cluster
+ */
     boolean mayConfine(int level, int count, int[] floors) {
         SpreadRule rule = levels.get(level);
         boolean needsAll =

@@ -18,14 +18,14 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Divides replicas over groups of clusters, and in each group over the groups within, down to the
- * clusters. On every level it chooses the best groups that together hold what is to be placed, and
- * divides by the policy's rule; capacity is what the groups can hold under the rules further in.
- * Groups that can satisfy the inner minimums come first. If not all groups may be used, they then
- * rank by the mean score of a trial division of an equal share; otherwise by their best cluster.
+ * Applies a policy's spread rules by dividing replicas recursively, for example over regions, then zones, then clusters.
+ * 
+ * <p>On each level it chooses the best groups that together fit the replicas under the inner rules, and applies the division strategy. Groups that can satisfy the inner minimums come first. If {@code maxGroups} forces a choice, groups then rank by the mean score of a trial division; otherwise by their best cluster. One instance serves one decision.
  */
 final class Spreading {
-    /** Means of scores that differ by less than 10^-8 are equal: then the best cluster decides. */
+    /**
+ * Mean scores are rounded to 10^-8. On a tie, the group with the best cluster wins.
+ */
     private static final double STEPS = 1e8;
 
     /**
@@ -79,10 +79,9 @@ final class Spreading {
     private long trialBudget = TRIAL_BUDGET;
 
     /**
-     * @param levels from the outside in, the last one by cluster
-     * @param weights of each cluster; one of weight 0 gets no more than its limit's minimum
-     * @param policy what it says of replicas
-     */
+ * @param levels the spread rules, outermost first; the last one is by cluster
+ * @param weights by cluster; a cluster of weight 0 gets only its minimum
+ */
     Spreading(
             Standings standings,
             Division division,
@@ -114,20 +113,18 @@ final class Spreading {
     }
 
     /**
-     * Places what fits.
-     *
-     * @param ranked the clusters that may be used, the best first
-     */
+ * Adds as many of the replicas as fit to the allocation.
+ * @param ranked the usable clusters, best first
+ */
     void divide(int replicas, int[] ranked, Allotment allotment) {
         int[] usable = Arrays.stream(ranked).filter(c -> caps[c] > 0).toArray();
         divide(0, replicas, usable, allotment::add);
     }
 
     /**
-     * Selects the clusters that each get a full copy of the workload.
-     *
-     * @param ranked the usable clusters; the ones with room for all {@code replicas} come first
-     */
+ * Selects the clusters that each get a full copy of the workload.
+ * @param ranked the usable clusters; the ones that fit all {@code replicas} come first
+ */
     int[] select(int replicas, int[] ranked) {
         return select(0, replicas, ranked);
     }
@@ -222,7 +219,8 @@ final class Spreading {
                         .filter(i -> topology.canSatisfy(level + 1, groups.get(i)))
                         .toArray();
         int most = topology.mostGroups(level, replicas);
-        // Only complete groups count here. If groups in use did, the next decision could differ.
+        // Count only groups that satisfy the inner minimums. Counting groups in use too could
+        // change the next decision.
         long room =
                 Arrays.stream(complete)
                         .mapToLong(i -> all.get(i).cap())
@@ -274,9 +272,8 @@ final class Spreading {
     }
 
     /**
-     * The best groups that together hold enough, by their positions; if there are such, those in
-     * which the division comes out even.
-     */
+ * Returns the indexes of the best slots that together fit the replicas. For an even division, prefers slots that each fit an equal share.
+ */
     private int[] choose(SpreadRule rule, int replicas, List<Slot> slots) {
         int[] caps = slots.stream().mapToInt(Slot::cap).toArray();
         int most = rule.mostOf(caps.length);
@@ -304,9 +301,8 @@ final class Spreading {
     }
 
     /**
-     * The best groups, where as few as there must be hold everything; none where they do not, or
-     * where one would be left that has replicas.
-     */
+ * Returns the best slots if the minimum number of them fits all replicas and includes every slot in use. Otherwise returns an empty array.
+ */
     private static int[] pack(int fewest, int replicas, List<Slot> slots, int[] caps) {
         int[] holders =
                 IntStream.range(0, caps.length).filter(i -> slots.get(i).current() > 0).toArray();
@@ -359,7 +355,9 @@ final class Spreading {
         return scored.stream().sorted(BEST_FIRST).map(ScoredGroup::clusters).toList();
     }
 
-    /** A group as those around it see it: what it holds under the rules from {@code level} on. */
+    /**
+ * Aggregates a group into one slot, whose capacity respects the rules from {@code level} inward.
+ */
     private Slot slot(int level, int[] clusters) {
         long current = 0;
         long weight = 0;

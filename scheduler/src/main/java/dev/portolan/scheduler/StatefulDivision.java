@@ -62,7 +62,9 @@ final class StatefulDivision {
         return result;
     }
 
-    /** Reads the placement, because the scene leaves out replicas that have long been pending. */
+    /**
+ * Reads the placement directly, because the context omits replicas that have been pending too long.
+ */
     private void keepAssigned() {
         for (ClusterReplicas share :
                 scene.request()

@@ -1,7 +1,5 @@
 /**
- * Pure placement: from a fleet, a workload and a policy to a plan with its reasons. Filters say
- * where something may run, scores say where it should, and division says how many copies go where.
- * No I/O, no threads, no clock: the same input gives the same plan, byte for byte.
+ * The placement algorithm: turns a fleet of member clusters, a workload and a policy into a plan with reasons. Filters exclude clusters, scorers rank the rest, and a division strategy assigns the replicas. The algorithm uses no I/O, threads or clock, so the same input always gives the same plan.
  */
 @NullMarked
 package dev.portolan.scheduler;

@@ -9,7 +9,9 @@ import dev.portolan.model.policy.ReplicaRule;
 
 import java.util.List;
 
-/** A plan together with what was asked for, so that the one can be held against the other. */
+/**
+ * A random test scenario and the plan that the scheduler made for it; the input of the invariant checks.
+ */
 record Answer(RandomPlacement asked, Plan plan) {
     PlacementPolicy.Spec policy() {
         return asked.policy().spec();
@@ -23,7 +25,9 @@ record Answer(RandomPlacement asked, Plan plan) {
         return asked.replicas() > 0 && policy().replicas().mode() == ReplicaRule.Mode.Divide;
     }
 
-    /** Whether nothing in the policy leaves out a cluster that the filters admit. */
+    /**
+ * Returns true if the policy cannot exclude a cluster that passed the filters.
+ */
     boolean isFree() {
         return policy().clusterGroups().isEmpty()
                 && policy().spread().stream().allMatch(rule -> rule.maxGroups() == 0)
@@ -32,7 +36,6 @@ record Answer(RandomPlacement asked, Plan plan) {
                 && policy().replicas().weights().isEmpty();
     }
 
-    /** The replicas that a cluster had before. */
     int running(MemberCluster member) {
         return asked.runningOn(member.name().value());
     }
@@ -45,7 +48,9 @@ record Answer(RandomPlacement asked, Plan plan) {
         return share(member.name());
     }
 
-    /** The replicas that a cluster gets. */
+    /**
+ * Returns the replicas that the plan assigns to a cluster.
+ */
     int share(ClusterName cluster) {
         return plan.clusters().stream()
                 .filter(share -> share.cluster().equals(cluster))
@@ -53,7 +58,9 @@ record Answer(RandomPlacement asked, Plan plan) {
                 .sum();
     }
 
-    /** The replicas that all clusters get. */
+    /**
+ * Returns the total replicas that the plan assigns.
+ */
     int placed() {
         return plan.clusters().stream().mapToInt(share -> share.replicas()).sum();
     }

@@ -23,19 +23,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What other schedulers answer, from shared/spec/cases, read where it lies; and what a test needs
- * to ask ours the same.
+ * Test support for running the cases of other schedulers, from {@code shared/spec/cases}, against this one.
  */
 final class ConformanceCases {
     /**
-     * A case on which we differ on purpose.
-     *
-     * @param why as docs/decisions/0006 has it at length
-     * @param ours what we answer instead
-     */
+ * A case in which Portolan deliberately differs.
+ * @param why a summary of the reason in docs/decisions/0006
+ * @param ours Portolan's result
+ */
     record Difference(String why, String ours) {}
 
-    /** Scores as a case gives them; 0 for who is not named. */
+    /**
+ * Returns the scores that a case specifies, and 0 for other clusters.
+ */
     record GivenScore(Map<String, Double> scores) implements Score {
         @Override
         public String name() {
@@ -58,13 +58,15 @@ final class ConformanceCases {
 
         @Override
         public String detail(Scene scene, int cluster) {
-            return "as the case has it";
+            return "fixed by the test case";
         }
     }
 
     private ConformanceCases() {}
 
-    /** The cases of one list of a file; skips the test where the file is not there. */
+    /**
+ * Reads one list of cases from a file. Skips the test if the file is missing.
+ */
     static List<JsonNode> read(String name, String list) throws IOException {
         for (Path folder = Path.of("").toAbsolutePath();
                 folder != null;
@@ -77,11 +79,13 @@ final class ConformanceCases {
                 return cases;
             }
         }
-        Assumptions.abort("shared/spec/cases/" + name + " is not here");
+        Assumptions.abort("shared/spec/cases/" + name + " is missing");
         return List.of();
     }
 
-    /** A scheduler that ranks clusters by these scores alone. */
+    /**
+ * Returns a scheduler that ranks clusters only by the given scores.
+ */
     static Scheduler rankingBy(Map<String, Double> scores) {
         Profile standard = Profile.standard();
         return new Scheduler(
@@ -89,7 +93,9 @@ final class ConformanceCases {
                         standard.filters(), List.of(new GivenScore(scores)), standard.divisions()));
     }
 
-    /** Room for so many pods of one core. */
+    /**
+ * Gives the cluster capacity for the given number of one-core pods.
+ */
     static ClusterFixture holding(ClusterFixture cluster, int pods) {
         return pods == 0 ? cluster.withoutNodes() : cluster.withNodes(pods, 1, 4);
     }
@@ -103,16 +109,15 @@ final class ConformanceCases {
     }
 
     /**
-     * Ours is theirs, or what the table of differences says; and what is no difference any more
-     * does not stay in the table.
-     */
+ * Asserts that the result matches upstream or a known difference. Also fails if a known difference is obsolete.
+ */
     static void compare(String id, String ours, String theirs, Map<String, Difference> known) {
         Difference difference = known.get(id);
         if (difference == null) {
             assertThat(ours).as(id).isEqualTo(theirs);
         } else {
             assertThat(ours).as("%s: %s", id, difference.why()).isEqualTo(difference.ours());
-            assertThat(ours).as("%s is no difference any more", id).isNotEqualTo(theirs);
+            assertThat(ours).as("%s now matches upstream; remove it from the known differences", id).isNotEqualTo(theirs);
         }
     }
 }

@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Decisions of the standard scheduler, and what a plan says by the names of the clusters. */
+/**
+ * Test support that runs the standard scheduler and reads plans by cluster name.
+ */
 final class Decisions {
     /** An hour after the clusters have joined. */
     static final Instant NOW = SINCE.plus(Duration.ofHours(1));
@@ -30,7 +32,9 @@ final class Decisions {
         return SCHEDULER.decide(fleet.build(), request, now);
     }
 
-    /** The replicas of every cluster that gets the workload. */
+    /**
+ * Returns the assigned replicas by cluster name.
+ */
     static Map<String, Integer> shares(Plan plan) {
         Map<String, Integer> shares = new LinkedHashMap<>();
         for (ClusterReplicas share : plan.clusters()) {

@@ -86,7 +86,7 @@ class JobPlacementTest {
                         aFleet(aCluster("fra").withNodes(1, 2, 8)),
                         aJob("sum").withReplicas(4).requesting("1", "1Mi").under(policy));
         assertThat(plan.clusters()).isEmpty();
-        assertThat(Decisions.verdict(plan, "fra").reason()).contains("room for 2 of the 4 pods");
+        assertThat(Decisions.verdict(plan, "fra").reason()).contains("capacity for 2 of the 4 pods");
     }
 
     private Map<String, Integer> shares(ClusterFixture fra, WorkloadFixture job) {

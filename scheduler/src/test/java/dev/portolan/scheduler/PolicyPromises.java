@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** What a plan makes of the rules of its policy, where replicas are divided. */
+/**
+ * Assertions that a plan in Divide mode obeys its policy's limits, spread rules and {@code avoidDisruption}.
+ */
 final class PolicyPromises {
     private PolicyPromises() {}
 
@@ -23,7 +25,9 @@ final class PolicyPromises {
         leavesAloneWhatMayStay(answer);
     }
 
-    /** No rule but a most leaves a replica without a place that there is. */
+    /**
+ * Only a maximum may leave a replica unplaced while capacity is available.
+ */
     private static void placesAllThatItMay(Answer answer) {
         assertThat(answer.placed()).isLessThanOrEqualTo(answer.asked().replicas());
         PlacementPolicy.Spec policy = answer.policy();
@@ -40,7 +44,7 @@ final class PolicyPromises {
                         .mapToInt(Verdict::fits)
                         .sum();
         assertThat(answer.placed())
-                .as("of room for %d", room)
+                .as("replicas placed, with capacity for %d", room)
                 .isGreaterThanOrEqualTo(Math.min(answer.asked().replicas(), room));
     }
 
@@ -73,12 +77,11 @@ final class PolicyPromises {
                 && !answer.plan().clusters().isEmpty()) {
             floors.forEach((member, floor) ->
                     assertThat(answer.share(member))
-                            .as("%s has more than its minimum, another less", member.name())
+                            .as("%s must not exceed its minimum while another cluster is below its own", member.name())
                             .isLessThanOrEqualTo(floor));
         }
     }
 
-    /** Whether all clusters may be used. */
     private static boolean chooses(Answer answer) {
         PlacementPolicy.Spec policy = answer.policy();
         return policy.spread().isEmpty()
@@ -158,12 +161,14 @@ final class PolicyPromises {
                 && staying <= answer.asked().replicas()) {
             stayers.forEach(member ->
                     assertThat(answer.share(member))
-                            .as("%s keeps what it has", member.name())
+                            .as("%s keeps its replicas", member.name())
                             .isGreaterThanOrEqualTo(answer.running(member)));
         }
     }
 
-    /** Whether it may take something new. */
+    /**
+ * Returns true if the cluster may take new replicas.
+ */
     private static boolean isAdmitted(Verdict verdict) {
         return verdict.refusedBy().isEmpty() && !verdict.reason().startsWith("keeps");
     }

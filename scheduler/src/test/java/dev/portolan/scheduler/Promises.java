@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What a scheduler promises for every {@link RandomPlacement}, worked out from the reports and the
- * policy and not with the scheduler's own means.
+ * Checks all scheduler invariants for a {@link RandomPlacement}. Expected values come from the member reports and the policy, independently of the scheduler's code.
  */
 final class Promises {
     private final Scheduler scheduler;
@@ -21,7 +20,9 @@ final class Promises {
         this.scheduler = scheduler;
     }
 
-    /** Fails with the seed and the decision in its message. */
+    /**
+ * Checks the scenario of one seed. A failure reports the seed and the plan.
+ */
     void check(long seed) {
         RandomPlacement asked = RandomPlacement.of(seed);
         Answer answer = decide(asked, asked.fleet());
@@ -33,7 +34,7 @@ final class Promises {
                 takesNothingAwayWhenMoreIsWanted(answer);
             }
             assertThat(decide(asked, asked.shuffledFleet()).plan())
-                    .as("from reports in another order")
+                    .as("plan with the members shuffled")
                     .isEqualTo(answer.plan());
             changesNothingWhenAskedAgain(answer);
         } catch (AssertionError failure) {
@@ -55,7 +56,7 @@ final class Promises {
 
     private Answer decide(RandomPlacement asked, FleetView fleet) {
         Plan plan = scheduler.decide(fleet, asked.request(), RandomPlacement.NOW);
-        // verdicts are put in words whenever they are read, and here they are read often
+        // Copy the verdicts: the plan formats them again on every access.
         return new Answer(
                 asked,
                 new Plan(
@@ -73,9 +74,8 @@ final class Promises {
     }
 
     /**
-     * Of what runs already more may be placed than a most allows, where it fits nowhere else; so
-     * that is left out.
-     */
+ * Skips running workloads under a restrictive policy, which may exceed a maximum if they fit nowhere else.
+ */
     private void placesNoLessWithMoreRoom(Answer answer) {
         RandomPlacement asked = answer.asked();
         if (!asked.running().isEmpty() && !answer.isFree()) {
@@ -86,7 +86,9 @@ final class Promises {
                 .isLessThanOrEqualTo(answer.plan().unplaced());
     }
 
-    /** Packed, what needs one cluster more may be packed anew, into better ones. */
+    /**
+ * Skips Pack, which may repack into better clusters when it needs another one.
+ */
     private void takesNothingAwayWhenMoreIsWanted(Answer answer) {
         ReplicaRule rule = answer.policy().replicas();
         boolean isRepacked =
@@ -103,19 +105,17 @@ final class Promises {
         Answer larger = decide(more, more.fleet());
         shares.forEach(share ->
                 assertThat(larger.share(share.cluster()))
-                        .as("%s when one more is wanted: %s", share, larger.plan().reason())
+                        .as("%s after scaling up by one: %s", share, larger.plan().reason())
                         .isGreaterThanOrEqualTo(share.replicas()));
     }
 
     /**
-     * What has been placed does not move unless something changes. Where a decision has moved what
-     * ran before, the clusters that are preferred for holding it have changed by that: the next one
-     * may still follow, and no other.
-     */
+ * Replicas must not move unless the input changes. Moving a running workload changes its stability scores, so one follow-up decision may still differ.
+ */
     private void changesNothingWhenAskedAgain(Answer answer) {
         Answer settled = answer.asked().running().isEmpty() ? answer : again(answer);
         assertThat(again(settled).plan().clusters())
-                .as("asked again")
+                .as("clusters after rescheduling")
                 .isEqualTo(settled.plan().clusters());
     }
 

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/** What a decision makes of the quotas of its namespace; a replica asks for 3 cores. */
+/**
+ * Tests of scheduling under namespace quotas. Each replica requests 3 cores.
+ */
 final class QuotaTest {
     private final Scheduler scheduler = Scheduler.standard();
 
@@ -49,9 +51,7 @@ final class QuotaTest {
         assertThat(plan.unplaced()).isEqualTo(2);
         assertThat(plan.reason())
                 .isEqualTo(
-                        "3 replicas, divided evenly: fra 1; 2 found no place; quota team of"
-                                + " namespace shop: 12 of 16 cpu used by others, 9 asked for, fits"
-                                + " 1 of 3 replicas");
+                        "3 replicas, divided evenly: fra 1; 2 unplaced; quota team of namespace shop: 12 of 16 cpu used by others, 9 asked for, fits 1 of 3 replicas");
         assertThat(verdict(plan, "lon").reason())
                 .startsWith(
                         "held back by quota team of namespace shop: 12 of 16 cpu used by others, 9"
@@ -86,9 +86,7 @@ final class QuotaTest {
         assertThat(plan.unplaced()).isEqualTo(3);
         assertThat(plan.reason())
                 .isEqualTo(
-                        "all 3 replicas or none are wanted, and 2 have a place; quota team of"
-                            + " namespace shop: 0 of 6 cpu used by others, 9 asked for, fits 2 of 3"
-                            + " replicas");
+                        "all 3 replicas are required (allOrNothing), but only 2 can be placed; quota team of namespace shop: 0 of 6 cpu used by others, 9 asked for, fits 2 of 3 replicas");
     }
 
     @Test
@@ -102,7 +100,7 @@ final class QuotaTest {
 
         Plan one = decide(web(2).limitedTo("7", "cpu", "0"), aPolicy("all"));
         assertThat(shares(one)).isEqualTo(Map.of("fra", 2));
-        assertThat(one.unplaced()).as("the other cluster's").isEqualTo(2);
+        assertThat(one.unplaced()).as("the replicas meant for lon").isEqualTo(2);
     }
 
     @Test
@@ -123,7 +121,7 @@ final class QuotaTest {
 
         Plan without = decide(web(4).limitedTo("4", "cpu", "2", "fra"), aPolicy("all"));
         assertThat(shares(without)).isEqualTo(Map.of("lon", 4));
-        assertThat(without.cramped()).as("a higher limit betters it").isTrue();
+        assertThat(without.cramped()).as("a higher limit would improve the plan").isTrue();
         assertThat(verdict(without, "fra").reason())
                 .isEqualTo(
                         "quota team of namespace shop: 2 of 4 cpu on fra used by others, 12 asked"

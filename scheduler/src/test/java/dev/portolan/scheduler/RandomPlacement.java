@@ -29,10 +29,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A fleet, a workload and a policy from a seed, with everything that a decision looks at: node
- * shapes that are partly in use, reservations, taints, silent clusters, regions and shared zones,
- * round trips, storage classes, protected volumes, and every field of a policy. The same seed gives
- * the same. Immutable.
+ * A fleet, a workload and a policy generated deterministically from a seed, for property tests. Covers partly used nodes, reservations, taints, unready clusters, regions, shared zones, latencies, storage classes, protected volumes and policy fields. Immutable.
  */
 final class RandomPlacement {
     static final Instant NOW = SINCE.plusSeconds(3600);
@@ -46,7 +43,9 @@ final class RandomPlacement {
     private final ResourceVector pod;
     private final int replicas;
 
-    /** Where an earlier decision has put it, which may be nowhere. */
+    /**
+ * The result of an earlier decision, if any. An empty list means that it placed nothing.
+ */
     private final Optional<List<ClusterReplicas>> before;
 
     private final FleetView fleet;
@@ -101,7 +100,9 @@ final class RandomPlacement {
         return new RandomPlacement(seed, clusters, policy, pod, count, before);
     }
 
-    /** The same question with the workload where a decision has put it. */
+    /**
+ * Returns this scenario with the workload already assigned as given.
+ */
     RandomPlacement runningOn(List<ClusterReplicas> shares) {
         return new RandomPlacement(seed, clusters, policy, pod, replicas, Optional.of(shares));
     }
@@ -157,14 +158,18 @@ final class RandomPlacement {
         return fleet;
     }
 
-    /** Reported in another order. */
+    /**
+ * Returns the fleet built from the same members in a different order.
+ */
     FleetView shuffledFleet() {
         List<ClusterFixture> shuffled = new ArrayList<>(fixtures());
         Collections.shuffle(shuffled, new Random(seed));
         return view(shuffled);
     }
 
-    /** With more nodes in one of the clusters. */
+    /**
+ * Returns the fleet with extra nodes in one cluster.
+ */
     FleetView largerFleet() {
         List<ClusterFixture> larger = fixtures();
         Random random = new Random(seed);

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What a cluster costs, in money and in carbon dioxide, where a policy weighs it. */
+/**
+ * Tests of the cost and carbon scores.
+ */
 final class RateTest {
     private static final FleetView FLEET =
             aFleet(
@@ -40,9 +42,9 @@ final class RateTest {
         assertThat(scores(place(5, 0), "cost"))
                 .isEqualTo(
                         Map.of(
-                                "cheap", "100.0: 0.02 for a core for an hour",
-                                "clean", "50.0: 0.04 for a core for an hour",
-                                "own", "50.0: unknown, counts as the worst that is known"));
+                                "cheap", "100.0: 0.02 per core-hour",
+                                "clean", "50.0: 0.04 per core-hour",
+                                "own", "50.0: unknown, treated as the worst known value"));
         assertThat(scores(place(0, 5), "carbon"))
                 .containsEntry("clean", "100.0: 8.8 g CO2e/kWh")
                 .containsEntry("cheap", "1.2: 708.2 g CO2e/kWh");

@@ -30,11 +30,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * KubeFed's ReplicaSchedulingPreference and KubeAdmiral's planner, from
- * shared/spec/cases/replica-preference-cases.json, asked of our scheduler as a policy: every case
- * runs in each of its modes, and either has their answer or stands in the table of differences.
- * Clusters that a case does not tell apart may have each other's shares: theirs rank by a hash of
- * the name, ours by score and name.
+ * Runs the cases of KubeFed's ReplicaSchedulingPreference and KubeAdmiral's planner, from {@code shared/spec/cases/replica-preference-cases.json}. Each case must match upstream or a known difference in every mode.
+ * 
+ * <p>Equivalent clusters may swap shares: upstream breaks ties by a hash of the name, Portolan by score and name.
  */
 final class ReplicaPreferenceConformanceTest {
     private static final int PLENTY = 1_000_000;
@@ -44,8 +42,7 @@ final class ReplicaPreferenceConformanceTest {
             Map.of(
                     "A022 avoiding disruption",
                     new Difference(
-                            "what is added goes where least is, not by the rounding of shares that"
-                                    + " do not come about",
+                            "new replicas go to the emptiest clusters; upstream rounds ideal shares that are never reached",
                             "{a=10, b=10, c=30}"));
 
     @TestFactory
@@ -169,7 +166,9 @@ final class ReplicaPreferenceConformanceTest {
                 clusters);
     }
 
-    /** The shares of clusters, those of clusters that the case does not tell apart rising. */
+    /**
+ * Formats the shares, sorted within each set of equivalent clusters so that tie-breaking does not matter.
+ */
     private static String alikeInOrder(JsonNode c, Map<String, Integer> shares) {
         Map<String, List<String>> alike = new TreeMap<>();
         for (String cluster : clusters(c)) {

@@ -35,7 +35,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** What other workloads and quotas forbid, over random fleets. A failure names its seed. */
+/**
+ * Property tests of anti-affinity and quotas over random fleets. A failure reports its seed.
+ */
 final class RestrictionsPropertiesTest {
     private static final Instant NOW = SINCE.plusSeconds(3600);
     private static final List<ReplicaRule.Division> DIVISIONS =
@@ -141,11 +143,13 @@ final class RestrictionsPropertiesTest {
                     .isTrue();
         }
         assertThat(sum(gets))
-                .as("seed %d: replicas of those that were there", seed)
+                .as("seed %d: retained replicas", seed)
                 .isGreaterThanOrEqualTo(Math.min(replicas, stay(fleet, request, policy)));
     }
 
-    /** How many of the replicas that are there a decision without quotas keeps. */
+    /**
+ * Returns the number of current replicas that a decision without quotas keeps.
+ */
     private int stay(FleetView fleet, PlacementRequest request, PolicyFixture policy) {
         Map<ClusterName, Integer> had = shares(request);
         WorkloadFixture free =

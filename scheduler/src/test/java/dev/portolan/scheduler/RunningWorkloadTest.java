@@ -26,7 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 
-/** What a decision does with a workload that runs already: what stays, what moves, and when. */
+/**
+ * Tests of when the replicas of a running workload stay and when they move.
+ */
 final class RunningWorkloadTest {
     @Test
     void leavesAWorkloadThatItIsToBeAwayFromOnlyWhereItFindsAnotherPlace() {
@@ -46,8 +48,7 @@ final class RunningWorkloadTest {
         assertThat(plan.cramped()).isTrue();
         assertThat(verdict(plan, "fra").reason())
                 .isEqualTo(
-                        "keeps 2 of its 3, which found no other place, although deployment/batch"
-                                + " runs on fra, which PlacementPolicy shop/p keeps it away from");
+                        "keeps 2 of its 3, which fit nowhere else, although deployment/batch runs on fra, which violates the anti-affinity of PlacementPolicy shop/p");
     }
 
     @Test
@@ -121,8 +122,7 @@ final class RunningWorkloadTest {
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 2, "lon", 1));
         assertThat(verdict(plan, "fra").reason())
                 .startsWith(
-                        "keeps 2 of its 3, which found no other place, although fra has the taint"
-                                + " maintenance:NoExecute");
+                        "keeps 2 of its 3, which fit nowhere else, although fra has the taint maintenance:NoExecute");
     }
 
     @Test

@@ -10,7 +10,9 @@ import dev.portolan.model.placement.Verdict;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.quantity.ResourceVector;
 
-/** What every plan keeps to, whatever the policy says about dividing and spreading. */
+/**
+ * Assertions that hold for every plan, regardless of the policy's division and spread rules.
+ */
 final class SafetyPromises {
     private SafetyPromises() {}
 
@@ -42,7 +44,7 @@ final class SafetyPromises {
                             .fits(answer.asked().pod());
             assertThat(answer.share(member))
                     .as(
-                            "%s has room for %d on its nodes, %d in total",
+                            "%s fits %d pods by node and %d by total capacity",
                             member.name(), onNodes, inTotal)
                     .isLessThanOrEqualTo(Math.max(running, Math.min(onNodes, inTotal)));
         }
@@ -58,7 +60,7 @@ final class SafetyPromises {
                                             .anyMatch(t -> t.tolerates(taint)));
             if (!isTolerated || !member.isReady() || !policy.clusterAffinity().allows(member)) {
                 assertThat(answer.share(member))
-                        .as("%s takes nothing new", member.name())
+                        .as("%s takes no new replicas", member.name())
                         .isLessThanOrEqualTo(answer.running(member));
             }
             boolean isToLeave =
@@ -68,7 +70,7 @@ final class SafetyPromises {
                                             && policy.tolerations().stream()
                                                     .noneMatch(t -> t.tolerates(taint)));
             if (isToLeave && answer.share(member) > 0) {
-                assertThat(answer.verdict(member).reason()).contains("found no other place");
+                assertThat(answer.verdict(member).reason()).contains("fit nowhere else");
             }
         }
     }
@@ -84,7 +86,7 @@ final class SafetyPromises {
         }
         if (answer.isDivided()) {
             assertThat(answer.placed())
-                    .as("what runs, as far as it is wanted")
+                    .as("running replicas are retained up to the desired count")
                     .isGreaterThanOrEqualTo(Math.min(answer.asked().replicas(), running));
         }
     }
@@ -107,7 +109,7 @@ final class SafetyPromises {
             assertThat(verdict.replicas()).isEqualTo(answer.share(member));
             if (isChosen) {
                 assertThat(verdict.refusedBy()).isEmpty();
-                assertThat(verdict.reason()).matches("(gets|keeps|carried here).*");
+                assertThat(verdict.reason()).matches("(gets|keeps|propagated here).*");
             } else if (!verdict.refusedBy().isEmpty()) {
                 assertThat(verdict.reason()).containsPattern(member.name() + "|volume|primary");
             } else {
@@ -115,7 +117,7 @@ final class SafetyPromises {
                 if (answer.plan().unplaced() > 0 && answer.isDivided()) {
                     assertThat(verdict.reason())
                             .as(
-                                    "%s, while %d found no place",
+                                    "reason for %s, with %d replicas unplaced",
                                     member.name(), answer.plan().unplaced())
                             .doesNotContain("not needed");
                 }

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What holds for every fleet, workload and policy, from as many seeds as fit into a time. A failure
- * names its seed: {@code -Dportolan.seed=N} replays it, {@code -Dportolan.seeds=N} runs 1 to N, and
- * with {@code -Dportolan.first=M} a long run goes on at M.
+ * Checks the scheduler's invariants on as many random scenarios as a time budget allows.
+ * 
+ * <p>A failure reports its seed. {@code -Dportolan.seed=N} replays it, {@code -Dportolan.seeds=N} runs seeds 1 to N, and {@code -Dportolan.first=M} resumes at M.
  */
 final class SchedulerPropertiesTest {
     private static final Duration TIME = Duration.ofSeconds(12);
@@ -52,7 +52,9 @@ final class SchedulerPropertiesTest {
         }
     }
 
-    /** Ways to be wrong that the promises are to bring to light. */
+    /**
+ * Deliberate scheduler bugs that the invariants must detect.
+ */
     enum Sabotage {
         FORGETS_TAINTS {
             @Override

@@ -27,7 +27,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a decision does as a whole with a workload that does not run yet. */
+/**
+ * Tests of the whole algorithm on workloads that are not placed yet.
+ */
 final class SchedulerTest {
     @Test
     void duplicatesToEveryClusterThatIsAllowed() {
@@ -101,7 +103,7 @@ final class SchedulerTest {
         assertThat(shares(plan)).isEqualTo(Map.of("fra", 3, "lon", 2));
         assertThat(plan.unplaced()).isEqualTo(4);
         assertThat(plan.reason())
-                .isEqualTo("9 replicas, divided evenly: fra 3, lon 2; 4 found no place");
+                .isEqualTo("9 replicas, divided evenly: fra 3, lon 2; 4 unplaced");
     }
 
     @Test
@@ -118,7 +120,7 @@ final class SchedulerTest {
         assertThat(verdict(plan, "fra").reason())
                 .isEqualTo("needs 4 cpu, the largest free node of fra has 2500m cpu");
         assertThat(verdict(plan, "lon").reason())
-                .isEqualTo("needs 4 cpu, lon has 1 cpu free beside what is reserved");
+                .isEqualTo("needs 4 cpu, lon has 1 cpu free after reservations");
         assertThat(plan.reason()).isEqualTo("fits nowhere; refused by capacity: 2");
     }
 
@@ -134,8 +136,7 @@ final class SchedulerTest {
         assertThat(waiting.unplaced()).isEqualTo(2);
         assertThat(waiting.reason())
                 .isEqualTo(
-                        "waits for a workload with app=db, of which none runs anywhere; refused by"
-                                + " workload-affinity: 2");
+                        "waits for a workload with app=db, but none is running; refused by workload-affinity: 2");
 
         Plan placed =
                 decide(aFleet(aCluster("fra"), aCluster("lon")).running("db", "lon"), request);
@@ -163,7 +164,7 @@ final class SchedulerTest {
                 .extracting(Verdict.Score::name, Verdict.Score::detail)
                 .contains(
                         org.assertj.core.groups.Tuple.tuple(
-                                "latency-to-clients", "46.0 ms to 2 declared clients, by share"));
+                                "latency-to-clients", "46.0 ms to 2 declared clients, weighted mean"));
     }
 
     @Test

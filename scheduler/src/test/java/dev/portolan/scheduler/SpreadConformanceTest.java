@@ -33,26 +33,24 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Karmada's choice of regions and clusters, from shared/spec/cases/spread-cases.json, asked of our
- * scheduler: every case runs, and either has their answer or stands in the table of differences.
+ * Runs Karmada's cases for selecting regions and clusters, from {@code shared/spec/cases/spread-cases.json}. Each case must match upstream or a known difference.
  */
 final class SpreadConformanceTest {
     private static final Map<String, Difference> DIFFERENCES =
             Map.of(
                     "S002",
-                    new Difference("too few regions is no reason to run nowhere", "[R1]"),
+                    new Difference("the workload is placed even with too few regions", "[R1]"),
                     "S009",
                     new Difference(
-                            "the best region stays, with the best that then holds the rest",
+                            "the best region is kept, with the best other one that fits the rest",
                             "[R2, R4]"),
                     "S019",
                     new Difference(
-                            "a limit of 2 clusters holds for static weights as well, and the two"
-                                    + " have to hold all 120",
+                            "the limit of 2 clusters also applies to static weights, and the two must fit all 120",
                             "[member3, member4]"),
                     "S022",
                     new Difference(
-                            "too few clusters is no reason to run nowhere",
+                            "the workload is placed even with too few clusters",
                             "[member1, member2, member3, member4]"),
                     "S041",
                     new Difference(
@@ -81,7 +79,7 @@ final class SpreadConformanceTest {
             case "compareGroupScore" -> preferredGroup(c);
             case "groupScore" -> held(c);
             case "grouping" -> grouped(c);
-            default -> throw new AssertionError("nobody has said how to ask for " + kind);
+            default -> throw new AssertionError("unknown kind of case: " + kind);
         };
     }
 
@@ -92,7 +90,7 @@ final class SpreadConformanceTest {
             case "selectClusters" -> names(c.path("expectedClustersAnyOrder"));
             case "compareGroupScore" ->
                     c.path("expectGroup1ScoreGreaterOrEqual").asBoolean() ? "first" : "second";
-            // thousands count what a group holds, the rest is the mean of scores
+            // Karmada's score is 1000 times the group's capacity plus its mean cluster score.
             case "groupScore" -> String.valueOf(c.path("expectedScore").asInt() / 1000);
             default ->
                     inOrder(c.path("expectedClusterOrder"))
@@ -101,7 +99,9 @@ final class SpreadConformanceTest {
         };
     }
 
-    /** That so many clusters are wanted in all is asked as so many replicas, one for each. */
+    /**
+ * Models a minimum total of N clusters as N replicas on clusters that fit one each.
+ */
     private static String regions(JsonNode c) {
         List<ClusterFixture> clusters = new ArrayList<>();
         Map<String, Double> scores = new HashMap<>();
@@ -155,7 +155,9 @@ final class SpreadConformanceTest {
         return new TreeSet<>(ConformanceCases.shares(plan).keySet()).toString();
     }
 
-    /** Which of two groups gets the share of one. */
+    /**
+ * Returns the group that the scheduler picks when it may use only one of two.
+ */
     private static String preferredGroup(JsonNode c) {
         List<ClusterFixture> clusters = new ArrayList<>();
         fixtures(c.path("group1"), "first-").forEach(f -> clusters.add(f.in("p", "first")));
@@ -170,7 +172,9 @@ final class SpreadConformanceTest {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Replicas of the group's share that it holds; duplicated, clusters that hold them all. */
+    /**
+ * Returns the replicas that the group takes, or in Duplicate mode the number of clusters with a full copy.
+ */
     private static String held(JsonNode c) {
         Plan plan =
                 decide(
@@ -251,7 +255,6 @@ final class SpreadConformanceTest {
                                 c -> c.path("score").asDouble()));
     }
 
-    /** The last field by which a case spreads. */
     private static String field(JsonNode c) {
         List<String> fields = strings(c.path("spreadFields"));
         return fields.isEmpty() ? "cluster" : fields.getLast();

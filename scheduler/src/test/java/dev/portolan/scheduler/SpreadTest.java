@@ -22,11 +22,15 @@ import org.junit.jupiter.api.Test;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How replicas are spread over places, filled into groups of clusters, and kept within limits. */
+/**
+ * Tests of spread rules, cluster groups and per-cluster replica limits.
+ */
 final class SpreadTest {
     private final Scheduler scheduler = Scheduler.standard();
 
-    /** Room for so many pods of one core, in a region and a zone of it. */
+    /**
+ * Returns a cluster with capacity for the given number of one-core pods.
+ */
     private static ClusterFixture holding(int pods, String name, String region, String... zones) {
         return aCluster(name).withCores(pods).in("cloud", region, zones);
     }
@@ -192,12 +196,12 @@ final class SpreadTest {
                                         .dividing(Division.Pack)
                                         .limiting(2, 0, "c")
                                         .limiting(1, 7)))
-                .as("packed into c, but for what the others get at least")
+                .as("packed into c, except for the other clusters' minimums")
                 .isEqualTo(Map.of("a", 1, "b", 1, "c", 10));
         assertThat(shares(fleet, web(12), aPolicy("p").dividing(Division.Even).limiting(0, 2, "a")))
                 .isEqualTo(Map.of("a", 2, "b", 5, "c", 5));
         assertThat(shares(fleet, web(2), aPolicy("p").dividing(Division.Even).limiting(2, 0)))
-                .as("the best first, as far as there are replicas")
+                .as("with too few replicas, the best cluster gets its minimum first")
                 .isEqualTo(Map.of("a", 2));
     }
 
@@ -222,7 +226,7 @@ final class SpreadTest {
                                         .dividing(Division.Even)
                                         .spreading("region", 0, 1, 0)
                                         .withClientsAt("users", 1)))
-                .as("a has the nearest cluster, with room for one")
+                .as("region a has the nearest cluster, but that fits only one replica")
                 .isEqualTo(Map.of("b1", 4, "b2", 4));
     }
 
@@ -291,14 +295,14 @@ final class SpreadTest {
         assertThat(shares(fleet, web(20).placedOn("a", 15).placedOn("b", 5), policy))
                 .isEqualTo(Map.of("a", 15, "b", 5));
         assertThat(shares(fleet, web(24).placedOn("a", 15).placedOn("b", 5), policy))
-                .as("more goes where least is")
+                .as("a scale-up adds to the emptiest cluster")
                 .isEqualTo(Map.of("a", 15, "b", 9));
         assertThat(shares(fleet, web(12).placedOn("a", 15).placedOn("b", 5), policy))
-                .as("less is taken where most is")
+                .as("a scale-down removes from the fullest cluster")
                 .isEqualTo(Map.of("a", 7, "b", 5));
         fleet.cluster("a").withTaint("old", "", Taint.Effect.NoExecute);
         assertThat(shares(fleet, web(20).placedOn("a", 15).placedOn("b", 5), policy))
-                .as("what may not stay goes")
+                .as("a NoExecute taint still evicts")
                 .isEqualTo(Map.of("b", 20));
     }
 
@@ -323,7 +327,7 @@ final class SpreadTest {
         assertThat(shares(fleet, web(9).placedNowhere(), policy)).isEmpty();
         assertThat(shares(fleet, web(5).placedNowhere(), policy)).isEqualTo(Map.of("a", 3, "b", 2));
         assertThat(shares(fleet, web(9).placedOn("b", 2), policy))
-                .as("what runs does not stop")
+                .as("a running workload is not stopped")
                 .isEqualTo(Map.of("a", 3, "b", 2));
     }
 
@@ -334,10 +338,9 @@ final class SpreadTest {
 
         assertThat(reason("b", fleet, web(5), aPolicy("p").dividing(Division.Even).atMost(1)))
                 .startsWith(
-                        "PlacementPolicy shop/p limits how many places are used, and others hold"
-                                + " more; 2 fit");
+                        "PlacementPolicy shop/p limits the number of clusters or groups, and others have more capacity; 2 fit");
         assertThat(reason("b", fleet, web(9), aPolicy("p").dividing(Division.Even).allOrNothing()))
-                .startsWith("all 9 replicas or none are wanted; 2 fit");
+                .startsWith("all 9 replicas are required (allOrNothing); 2 fit");
         assertThat(
                         reason(
                                 "c",
@@ -365,7 +368,7 @@ final class SpreadTest {
         assertThat(plan.clusters()).isEmpty();
         assertThat(plan.unplaced()).isEqualTo(5);
         assertThat(plan.reason())
-                .isEqualTo("all 5 replicas or none are wanted, and 3 have a place");
+                .isEqualTo("all 5 replicas are required (allOrNothing), but only 3 can be placed");
         assertThat(shares(fleet, web(5).placedOn("a", 3), policy)).isEqualTo(Map.of("a", 3));
         assertThat(shares(fleet, web(3), policy)).isEqualTo(Map.of("a", 3));
     }

@@ -12,35 +12,35 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The members of a fleet and where they are.
- *
- * @param network the second number of the fleet's loopback addresses: member i has
- *     127.network.i.0/24, the control cluster 127.network.0.0/24
- * @param fixedPorts whether listeners take the ports that the architecture names, or free ones
- * @param control where the control cluster is
+ * The specification of a simulated fleet: its member clusters, their regions and their addresses.
+ * @param network the second octet N of the loopback addresses: member i has 127.N.i.0/24, and the control cluster 127.N.0.0/24
+ * @param fixedPorts whether listeners use the documented ports instead of ephemeral ones
+ * @param control the region of the control cluster
  */
 public record FleetPlan(
         int network, boolean fixedPorts, Location control, List<MemberPlan> members) {
-    /** The second number of the addresses that the architecture names. */
+    /**
+ * The second octet of the demo's addresses.
+ */
     public static final int DEFAULT_NETWORK = 20;
 
     public FleetPlan {
         if (network < 1 || network > 254) {
-            throw new IllegalArgumentException("a fleet's network is 1 to 254, not " + network);
+            throw new IllegalArgumentException("the fleet's network octet must be 1 to 254, not " + network);
         }
         members = List.copyOf(members);
         Set<Object> taken = new HashSet<>();
         for (MemberPlan member : members) {
             if (!taken.add(member.name()) || !taken.add(member.index())) {
                 throw new IllegalArgumentException(
-                        member.name()
-                                + ": another member has its name or its index "
-                                + member.index());
+                        member.name() + ": duplicate member name, or duplicate index " + member.index());
             }
         }
     }
 
-    /** Five members in three clouds on three continents, on the addresses of the architecture. */
+    /**
+ * Returns the demo fleet: five members in three clouds on three continents, on fixed ports.
+ */
     public static FleetPlan demo() {
         return new FleetPlan(
                 DEFAULT_NETWORK,
@@ -54,27 +54,37 @@ public record FleetPlan(
                         member("gcp-tokyo", 5, "gcp/asia-northeast1", "asia-northeast1-", 2)));
     }
 
-    /** The same fleet on free ports of another network: several can run side by side. */
+    /**
+ * Returns a copy with ephemeral ports and another address range, so that fleets can run in parallel.
+ */
     public FleetPlan onFreePorts(int otherNetwork) {
         return new FleetPlan(otherNetwork, false, control, members);
     }
 
-    /** The same fleet with its first members only. */
+    /**
+ * Returns a copy with only the first {@code count} members.
+ */
     public FleetPlan first(int count) {
         return new FleetPlan(network, fixedPorts, control, members.subList(0, count));
     }
 
-    /** The first three numbers of a member's addresses. */
+    /**
+ * Returns the first three octets of a member's addresses.
+ */
     String prefix(MemberPlan member) {
         return "127." + network + "." + member.index();
     }
 
-    /** The address of the control cluster's listeners. */
+    /**
+ * Returns the address of the control cluster's listeners.
+ */
     public String controlAddress() {
         return "127." + network + ".0.1";
     }
 
-    /** A member of the usual size of its provider. */
+    /**
+ * Builds a member with its provider's typical instance types and storage classes.
+ */
     private static MemberPlan member(
             String name, int index, String location, String zonePrefix, int nodes) {
         Location place = Location.parse(location);

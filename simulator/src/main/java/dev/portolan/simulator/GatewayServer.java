@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** A member's gateway: answers the probes of the other members. */
+/**
+ * The gateway of a simulated member cluster: an HTTP server that answers other members' probes at {@code /healthz}.
+ */
 final class GatewayServer implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
@@ -17,7 +19,9 @@ final class GatewayServer implements AutoCloseable {
         this.server = server;
     }
 
-    /** Starts a gateway on a free port of {@code address}. Not to be called on an event loop. */
+    /**
+ * Starts a gateway on an ephemeral port. Blocks, so it must not be called on an event loop.
+ */
     static GatewayServer start(Vertx vertx, String address) {
         HttpServer server =
                 vertx.createHttpServer()
@@ -40,8 +44,8 @@ final class GatewayServer implements AutoCloseable {
     }
 
     /**
-     * @throws CompletionException when it does not close in time
-     */
+ * @throws CompletionException if the server does not close within the timeout
+ */
     @Override
     public void close() {
         server.close()

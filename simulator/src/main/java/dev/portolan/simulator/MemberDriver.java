@@ -25,8 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs a member's steps in real time: one virtual thread, woken by changes, by due work and by a
- * tick.
+ * Runs the controllers of a simulated member cluster in real time. One virtual thread wakes on store changes, on requeue times, and on a periodic tick.
  */
 final class MemberDriver implements AutoCloseable {
     static final long TICK_MILLIS = 100;
@@ -40,9 +39,9 @@ final class MemberDriver implements AutoCloseable {
     private final RunState runState;
     private final InstantSource clock;
     private final List<Runnable> ticks = new CopyOnWriteArrayList<>();
-    private Revision followed = Revision.ZERO; // the driver's thread
-    private Instant nextTick = Instant.EPOCH; // the driver's thread
-    private Duration idle = Duration.ZERO; // the driver's thread
+    private Revision followed = Revision.ZERO; // driver thread only
+    private Instant nextTick = Instant.EPOCH; // driver thread only
+    private Duration idle = Duration.ZERO; // driver thread only
     private volatile ResourceStore.@Nullable Subscription watch;
     private volatile @Nullable Thread thread;
 
@@ -91,7 +90,9 @@ final class MemberDriver implements AutoCloseable {
         }
     }
 
-    /** One step of everything. */
+    /**
+ * Runs the controllers, starts or stops journal writers, and calls the tick listeners if due.
+ */
     private void step() {
         Instant now = clock.instant();
         Instant next = now.plusMillis(TICK_MILLIS);
@@ -109,7 +110,7 @@ final class MemberDriver implements AutoCloseable {
                 ticks.forEach(Runnable::run);
             }
         } catch (RuntimeException e) {
-            // One bad object must not end a member; the next change or tick tries again.
+            // An invalid object must not stop the driver. The next change or tick retries.
             log.error("event=member_step_failed member={}", member, e);
         }
         idle = Duration.between(now, next);
@@ -129,7 +130,7 @@ final class MemberDriver implements AutoCloseable {
 
                             @Override
                             public void onClosed(StoreException reason) {
-                                // Steps look at everything, so that nothing is missed in between.
+                                // Missed events are harmless, because every step lists all objects.
                                 if (reason.reason() == StoreException.Reason.EXPIRED) {
                                     watch();
                                 }

@@ -1,14 +1,18 @@
 package dev.portolan.simulator;
 
 /**
- * A program that runs on a member's machines, as an agent does. It binds the member's address for
- * what it connects to, and calls {@link SimulatedCluster#awaitRunning} or does its work in {@link
- * SimulatedCluster#step}s, so that a pause of the member holds it too.
+ * A program, such as an agent, that runs inside a simulated member cluster.
+ * 
+ * <p>Implementations bind outgoing connections to the member's address. To be paused with the member, they call {@link SimulatedCluster#awaitRunning} or work inside {@link SimulatedCluster#step}.
  */
 public interface MemberProgram {
-    /** Starts it; again after each restart of the member. */
+    /**
+ * Starts the program. Called again after each restart of the member.
+ */
     void start(SimulatedCluster member);
 
-    /** The machine is gone: ends it at once, without any orderly goodbye to others. */
+    /**
+ * Stops the program abruptly, as a power loss would, without notifying its peers.
+ */
     void stop();
 }

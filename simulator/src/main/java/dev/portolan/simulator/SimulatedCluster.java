@@ -39,10 +39,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 
 /**
- * One simulated member: a Kubernetes API over a store in memory, controllers that make it behave,
- * volumes with real bytes, and a gateway, all behind the simulated network. It can be paused, as by
- * SIGSTOP, and killed and restarted, as by a loss of power: its objects and volumes survive. Safe
- * for use by many threads.
+ * One simulated member cluster: a Kubernetes API over an in-memory store, controllers, volumes backed by real directories, and a gateway, all behind the simulated network.
+ * 
+ * <p>A test can pause it, as with SIGSTOP, or kill and restart it, as in a power loss. Objects and volumes survive both. Thread-safe.
  */
 public final class SimulatedCluster implements AutoCloseable {
     private static final int API_PORT = 6443;
@@ -114,11 +113,10 @@ public final class SimulatedCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a member and returns when its API listens.
-     *
-     * @param folder where its volumes lie
-     * @param random for tokens and UIDs; used by many threads
-     */
+ * Starts a member, and returns once its API is listening.
+ * @param folder the root directory of its volumes
+ * @param random the source of tokens and UIDs; must be thread-safe
+ */
     static SimulatedCluster start(
             MemberPlan plan,
             FleetPlan fleet,
@@ -145,73 +143,90 @@ public final class SimulatedCluster implements AutoCloseable {
         return plan;
     }
 
-    /** The member's own address: what its programs bind, and where its listeners are. */
+    /**
+ * Returns the address of the member's listeners, which its programs also use as their source address.
+ */
     public String address() {
         return address;
     }
 
-    /** The addresses that count as inside this member, in CIDR notation. */
+    /**
+ * Returns the member's address range in CIDR notation.
+ */
     public String addressRange() {
         return address.substring(0, address.lastIndexOf('.')) + ".0/24";
     }
 
-    /** {@code https://address:port} of its API server, through the network. */
+    /**
+ * Returns the API server's {@code https://address:port} on the simulated network.
+ */
     public String apiUrl() {
         return "https://" + address + ":" + apiAddress.getPort();
     }
 
-    /** Where probes enter: {@code GET /healthz} answers 200. */
+    /**
+ * Returns the probe endpoint, where {@code GET /healthz} responds with 200.
+ */
     public Gateway gateway() {
         return new Gateway(address, gatewayAddress.getPort());
     }
 
-    /** What the API server's certificate is signed by, as PEM. */
+    /**
+ * Returns the PEM certificate of the authority that signed the API server's certificate.
+ */
     public String caCertificate() {
         return authority.certificatePem();
     }
 
-    /** A bearer token that may do everything here. */
+    /**
+ * Returns a bearer token with full permissions on this member.
+ */
     public String adminToken() {
         return adminToken;
     }
 
-    /** What kubectl needs to reach this member. */
+    /**
+ * Returns an administrator's kubeconfig for this member.
+ */
     public Kubeconfig kubeconfig() {
         return new Kubeconfig(
                 name().value(), apiUrl(), caCertificate(), new Kubeconfig.Token(adminToken));
     }
 
-    /** The member's objects, beside the API and the network: for tests that look inside. */
+    /**
+ * Returns the backing store, for tests that bypass the API and the network.
+ */
     public ResourceStore store() {
         return store;
     }
 
-    /** The folder with the bytes of a claim, whether it exists yet or not. */
+    /**
+ * Returns the directory of a claim's volume, which may not exist yet.
+ */
     public Path folder(Namespace namespace, String claim) {
         return paths.claim(namespace, claim);
     }
 
     /**
-     * Puts a gate before the volumes; without one everything may be written. It stays through a
-     * loss of power, so that a program that held it must have closed it when it was stopped.
-     */
+ * Installs the gate for volume writes; by default all writes are permitted. The gate stays installed across a kill, so the program that owns it must close it when it stops.
+ */
     public void gate(WriteGate gate) {
         journals.gate(gate);
     }
 
-    /** How many lines the gate has kept the journals of this member from writing. */
+    /**
+ * Returns the number of journal writes that the gate has denied.
+ */
     public long deniedWrites() {
         return journals.denied();
     }
 
     /**
-     * Lets others reach a listener of a program inside this member. A program that starts again and
-     * exposes its new listener is found where it was before.
-     *
-     * @param port at the member's address; a free one is taken where the fleet has no fixed ports
-     * @param backend the listener itself
-     * @return the address for others
-     */
+ * Publishes a program's listener on the simulated network. Exposing the same port again, as after a restart, keeps the published address.
+ * @param port the port to publish; an ephemeral one is used unless the fleet has fixed ports
+ * @param backend the listener's real address
+ * @return the address that clients connect to
+ */
     public InetSocketAddress expose(int port, InetSocketAddress backend) {
         synchronized (exposed) {
             var listen = new InetSocketAddress(address, fixedPorts ? port : 0);
@@ -226,7 +241,9 @@ public final class SimulatedCluster implements AutoCloseable {
         }
     }
 
-    /** Runs a program inside this member, now and after each restart, until it is closed. */
+    /**
+ * Runs a program in this member, now and after each restart, until the member is closed.
+ */
     public synchronized void install(MemberProgram program) {
         programs.add(program);
         if (life != Life.KILLED) {
@@ -242,22 +259,30 @@ public final class SimulatedCluster implements AutoCloseable {
         driver.onTick(tick);
     }
 
-    /** Whether it is neither paused nor killed. */
+    /**
+ * Returns true if the member is neither paused nor killed.
+ */
     public boolean isRunning() {
         return runState.isRunning();
     }
 
-    /** Waits until it is neither paused nor killed. */
+    /**
+ * Blocks while the member is paused or killed.
+ */
     public void awaitRunning() throws InterruptedException {
         runState.awaitRunning();
     }
 
-    /** Does a step inside the member, once it runs; a pause waits for its end. */
+    /**
+ * Waits until the member is running, then runs a unit of work that a pause waits for.
+ */
     public void step(Runnable step) throws InterruptedException {
         runState.step(step);
     }
 
-    /** Stops everything inside between two steps and freezes its connections; time goes on. */
+    /**
+ * Suspends all work between two steps and freezes the member's connections. Clocks keep running.
+ */
     public synchronized void pause() throws InterruptedException {
         require(Life.RUNNING, "paused");
         life = Life.PAUSED;
@@ -265,7 +290,9 @@ public final class SimulatedCluster implements AutoCloseable {
         hold("pause");
     }
 
-    /** Lets everything go on where it was paused. */
+    /**
+ * Resumes a paused member.
+ */
     public synchronized void resume() {
         require(Life.PAUSED, "resumed");
         life = Life.RUNNING;
@@ -274,10 +301,12 @@ public final class SimulatedCluster implements AutoCloseable {
         network.freeze(name(), false);
     }
 
-    /** Takes the power from its machines: connections are reset, programs are gone. */
+    /**
+ * Simulates a power loss: resets connections and stops all programs.
+ */
     public synchronized void kill() throws InterruptedException {
         if (life == Life.KILLED) {
-            throw new IllegalStateException(name() + " is killed already");
+            throw new IllegalStateException(name() + " is already killed");
         }
         life = Life.KILLED;
         network.takeDown(name(), true);
@@ -287,7 +316,9 @@ public final class SimulatedCluster implements AutoCloseable {
         programs.forEach(MemberProgram::stop);
     }
 
-    /** Gives the power back: pods start again, programs too. */
+    /**
+ * Restarts a killed member, including its pods and programs.
+ */
     public synchronized void restart() {
         require(Life.KILLED, "restarted");
         life = Life.RUNNING;
@@ -312,9 +343,9 @@ public final class SimulatedCluster implements AutoCloseable {
 
     private void hold(String why) throws InterruptedException {
         if (!runState.hold()) {
-            log.warn("event=member_step_goes_on member={} why={}", name(), why);
+            log.warn("event=member_step_still_running member={} reason={}", name(), why);
         }
-        log.info("event=member_held member={} why={}", name(), why);
+        log.info("event=member_suspended member={} reason={}", name(), why);
     }
 
     private void require(Life expected, String what) {

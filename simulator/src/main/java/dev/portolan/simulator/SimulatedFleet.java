@@ -20,7 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
-/** Several members in one process, and the network between them. Safe for use by many threads. */
+/**
+ * A group of simulated member clusters in one process, and the network between them. Thread-safe.
+ */
 public final class SimulatedFleet implements AutoCloseable {
     private static final Duration START_DEADLINE = Duration.ofSeconds(60);
 
@@ -36,13 +38,11 @@ public final class SimulatedFleet implements AutoCloseable {
     }
 
     /**
-     * Starts all members side by side and returns when their APIs listen. Not to be called on an
-     * event loop.
-     *
-     * @param folder where the members' volumes lie, in a folder each
-     * @param vertx shared by all; stays the caller's
-     * @param random for tokens and UIDs; used by many threads
-     */
+ * Starts all members in parallel, and returns once their APIs are listening. Must not be called on an event loop.
+ * @param folder the root of the volumes, with one subdirectory per member
+ * @param vertx shared by all members; the caller closes it
+ * @param random the source of tokens and UIDs; must be thread-safe
+ */
     public static SimulatedFleet start(
             FleetPlan plan, Path folder, Vertx vertx, InstantSource clock, RandomGenerator random)
             throws InterruptedException {
@@ -63,7 +63,7 @@ public final class SimulatedFleet implements AutoCloseable {
         } catch (ExecutionException | TimeoutException e) {
             network.close();
             started.forEach(SimulatedCluster::close);
-            throw new IllegalStateException("the fleet does not start: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot start the simulated fleet: " + e.getMessage(), e);
         }
         return new SimulatedFleet(plan, network, started);
     }
@@ -72,14 +72,17 @@ public final class SimulatedFleet implements AutoCloseable {
         return plan;
     }
 
-    /** The members in the order of the plan. */
+    /**
+ * Returns the members in the order of the spec.
+ */
     public List<SimulatedCluster> members() {
         return members;
     }
 
     /**
-     * @throws IllegalArgumentException when there is no such member; names those that there are
-     */
+ * Returns the member with this name.
+ * @throws IllegalArgumentException if there is none
+ */
     public SimulatedCluster member(ClusterName name) {
         return members.stream()
                 .filter(member -> member.name().equals(name))
@@ -92,17 +95,18 @@ public final class SimulatedFleet implements AutoCloseable {
                                         + members.stream().map(SimulatedCluster::name).toList()));
     }
 
-    /** What delays, cuts and slows the connections between the members. */
+    /**
+ * Returns the network, for injecting latency and partitions.
+ */
     public SimulatedNetwork network() {
         return network;
     }
 
     /**
-     * Puts a listener of the control cluster at the control cluster's place in the network.
-     *
-     * @param port at its address; a free one is taken where the fleet has no fixed ports
-     * @return the address for the programs inside members
-     */
+ * Publishes a listener of the control cluster on the simulated network.
+ * @param port the port to publish; an ephemeral one is used unless the fleet has fixed ports
+ * @return the address that programs in members connect to
+ */
     public InetSocketAddress exposeControl(int port, InetSocketAddress backend) {
         return network.expose(
                 SimulatedNetwork.CONTROL,

@@ -1,7 +1,5 @@
 /**
- * A simulated member cluster: the same Kubernetes API over a store in memory, with nodes, pods,
- * services and volumes that behave. Images are not run. Used by the demonstration, the tests and
- * what-if.
+ * Simulated member clusters for the demo, tests and what-if analysis. Each serves the Kubernetes API from an in-memory store, and has controllers for pods, services and volumes. No container images are run.
  */
 @NullMarked
 package dev.portolan.simulator;

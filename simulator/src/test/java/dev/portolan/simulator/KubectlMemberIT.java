@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A member seen through kubectl. */
+/**
+ * Drives a simulated member cluster with the real kubectl.
+ */
 class KubectlMemberIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String SHOP =

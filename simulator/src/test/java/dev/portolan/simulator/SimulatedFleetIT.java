@@ -122,7 +122,9 @@ class SimulatedFleetIT {
         }
     }
 
-    /** Sends how many times it has started. */
+    /**
+ * A program that sends each client the number of times it has been started.
+ */
     private static final class Greeter implements MemberProgram {
         private int starts;
         private ServerSocket listener;
@@ -191,7 +193,7 @@ class SimulatedFleetIT {
                 long start = System.nanoTime();
                 socket.getOutputStream().write(request());
                 if (socket.getInputStream().read() != 'H') {
-                    throw new IOException("no answer from " + to.name());
+                    throw new IOException("no response from " + to.name());
                 }
                 best = Math.min(best, (System.nanoTime() - start) / 1e6);
             }
@@ -203,7 +205,9 @@ class SimulatedFleetIT {
         return "GET /healthz HTTP/1.1\r\nHost: gateway\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Writes what an API server would have after a StatefulSet was applied. */
+    /**
+ * Stores a StatefulSet whose pod writes a journal, bypassing the API server.
+ */
     private static void runJournal(ResourceStore store) {
         store.write(
                 Write.create(

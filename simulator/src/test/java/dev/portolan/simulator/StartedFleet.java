@@ -8,7 +8,9 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A fleet for one test, on free ports of a network of its own. */
+/**
+ * A running fleet for one test, on ephemeral ports in its own loopback address range.
+ */
 final class StartedFleet implements AutoCloseable {
     private static final AtomicInteger NETWORK = new AtomicInteger(60);
 

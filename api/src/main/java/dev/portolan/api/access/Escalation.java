@@ -19,11 +19,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Kubernetes' privilege escalation prevention. Writing a role takes every right in it, or the verb
- * {@code escalate}. Writing a binding takes every right in its role, or the verb {@code bind}.
+ * Kubernetes' RBAC privilege escalation prevention. To write a role, the caller needs every permission in it, or the verb {@code escalate}. To write a binding, the caller needs every permission in the bound role, or the verb {@code bind}.
  */
 final class Escalation {
-    /** Rules are cross products, so a few kilobytes can stand for billions of rights. */
+    /**
+ * Bounds the check. A rule is a cross product, so a few kilobytes can describe billions of permissions.
+ */
     private static final long MAX_COMPARISONS = 10_000_000;
 
     private final Permissions permissions;
@@ -43,7 +44,9 @@ final class Escalation {
                         || write.changes("metadata", "annotations"));
     }
 
-    /** Returns the right that allows a write whatever the role contains. */
+    /**
+ * Returns the {@code bind} or {@code escalate} permission that allows the write regardless of the role's rules.
+ */
     static Attempt.OnResource exemption(ObjectWrite write) {
         ResourceKey role = role(write);
         return Attempt.OnResource.of(
@@ -59,9 +62,9 @@ final class Escalation {
     }
 
     /**
-     * @throws ApiException 403 naming a right that the caller lacks; 404 if the role to bind does
-     *     not exist; 422 if a binding would get another role
-     */
+ * Checks that a role or binding grants nothing that the caller lacks.
+ * @throws ApiException 403 naming a missing permission; 404 if the bound role does not exist; 422 if the write changes {@code roleRef} or is malformed
+ */
     void check(ObjectWrite write) {
         if (write.old().isPresent() && write.changes("roleRef")) {
             throw invalid(
@@ -83,7 +86,7 @@ final class Escalation {
                         write.caller(),
                         Attempt.OnResource.EVERYTHING,
                         write.key(),
-                        "an aggregationRule can gather any right");
+                        "an aggregationRule can grant any permission");
             }
             requireHeld(
                     write,
@@ -96,12 +99,9 @@ final class Escalation {
     }
 
     /**
-     * Requires {@code bind} or {@code escalate} to pass on the verb {@code place}, or to add a
-     * finalizer to its grant. Otherwise a namespace administrator could keep a cluster after its
-     * revocation.
-     *
-     * @throws ApiException 403; 422 if the role is malformed
-     */
+ * Requires {@code bind} or {@code escalate} to grant the verb {@code place}, or to add a finalizer to such a grant. Otherwise a namespace administrator could keep using a cluster after access to it was revoked.
+ * @throws ApiException 403 if the permission is missing; 422 if the role is malformed
+ */
     void checkPlaceGrant(ObjectWrite write) {
         if (!write.type().group().equals(RuleResolver.RBAC_GROUP)
                 || !(appliesTo(write) || write.addsFinalizer())) {
@@ -152,8 +152,7 @@ final class Escalation {
         if (comparisons > MAX_COMPARISONS) {
             throw Failures.forbidden(
                     write.key(),
-                    "the role is too large to compare with your own rights; split it, or ask an"
-                            + " administrator");
+                    "the role is too large to compare with your own permissions; split it, or ask an administrator");
         }
         Optional<Attempt> lacking =
                 wanted.stream()

@@ -11,8 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Acting as somebody else, as {@code kubectl --as} does: takes the verb {@code impersonate} on the
- * user, or the service account, and on each group.
+ * Kubernetes user impersonation ({@code kubectl --as}). The caller needs the verb {@code impersonate} on the user or service account, and on each group.
  */
 public final class Impersonation {
     private static final String ACCOUNT = "system:serviceaccount:";
@@ -20,8 +19,9 @@ public final class Impersonation {
     private Impersonation() {}
 
     /**
-     * @throws dev.portolan.api.kube.protocol.ApiException 403 where the caller may not
-     */
+ * Checks that the caller may impersonate an identity.
+ * @throws dev.portolan.api.kube.protocol.ApiException 403 if a permission is missing
+ */
     public static void require(Permissions permissions, Identity caller, Identity wanted) {
         permissions.require(caller, user(wanted.user()));
         for (String group : wanted.groups()) {
@@ -30,12 +30,9 @@ public final class Impersonation {
     }
 
     /**
-     * Returns the identity that HTTP headers or gRPC metadata ask for, without checking the right
-     * to it.
-     *
-     * @throws dev.portolan.api.kube.protocol.ApiException 400 if they impersonate without naming a
-     *     user
-     */
+ * Returns the identity that HTTP headers or gRPC metadata request, without authorizing it.
+ * @throws dev.portolan.api.kube.protocol.ApiException 400 if impersonation headers are present but name no user
+ */
     public static Optional<Identity> requested(MultiMap headers) {
         String user = headers.get("impersonate-user");
         if (user != null && !user.isBlank()) {
@@ -44,7 +41,7 @@ public final class Impersonation {
         if (headers.names().stream()
                 .anyMatch(name -> name.toLowerCase(Locale.ROOT).startsWith("impersonate-"))) {
             throw Failures.badRequest(
-                    "Impersonate-User is missing, and another such header is not");
+                    "Impersonate-User is required when another Impersonate-* header is set");
         }
         return Optional.empty();
     }

@@ -12,10 +12,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A create or an update that has passed validation.
- *
- * @param object as it is to be stored
- * @param old as it is stored; empty for a create
+ * A validated create or update, as input to {@link WriteAuthorizer}.
+ * @param object the object to be stored
+ * @param old the currently stored object; empty for a create
  */
 public record ObjectWrite(
         Identity caller, ResourceType type, Document object, Optional<Document> old) {

@@ -23,8 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Authorizes requests by the roles and bindings in this node's copy of the store, whether or not a
- * policy also copies them to members. Safe for use by many threads.
+ * The RBAC authorizer. Decides requests by the roles and bindings in this node's local copy of the store, including those that a policy also propagates to member clusters. Thread-safe.
  */
 public final class Permissions {
     private static final Logger LOG = LoggerFactory.getLogger(Permissions.class);
@@ -47,8 +46,9 @@ public final class Permissions {
     }
 
     /**
-     * @throws ApiException 403 in Kubernetes' words
-     */
+ * Checks that the caller has a permission.
+ * @throws ApiException 403 with the same message as kube-apiserver
+ */
     public void require(Identity caller, Attempt attempt) {
         if (!allows(caller, attempt)) {
             throw refusal(caller, attempt);
@@ -56,11 +56,10 @@ public final class Permissions {
     }
 
     /**
-     * Requires a right that a write needs beyond its own verb.
-     *
-     * @param why the part of the request that needs the right
-     * @throws ApiException 403
-     */
+ * Checks a permission that a write needs in addition to its own verb.
+ * @param why the reason that the write needs the permission, for the error message
+ * @throws ApiException 403 if the permission is missing
+ */
     void require(Identity caller, Attempt.OnResource attempt, ResourceKey written, String why) {
         if (!allows(caller, attempt)) {
             throw Failures.forbidden(
@@ -72,7 +71,9 @@ public final class Permissions {
         return find(caller, attempt).isPresent();
     }
 
-    /** Returns the first grant that allows the attempt. */
+    /**
+ * Returns the first grant that allows the request.
+ */
     public Optional<Grant> find(Identity caller, Attempt attempt) {
         return grants(caller, attempt.namespace())
                 .filter(grant -> grant.rule().allows(attempt))

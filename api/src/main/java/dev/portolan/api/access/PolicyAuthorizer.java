@@ -30,8 +30,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Keeps a placement policy within the rights of its author, and records that author. Selectors are
- * checked by kind, so the result also holds for objects that are created or labelled later.
+ * Checks that a placement policy stays within its author's RBAC permissions, and records that author in the policy's status. Selectors are checked by kind, so the result also holds for objects that are created or labelled later.
  */
 final class PolicyAuthorizer {
     private static final String ANY = "*";
@@ -53,8 +52,8 @@ final class PolicyAuthorizer {
     }
 
     /**
-     * Checks a policy, and returns it with its true author in place of any that the client sent.
-     */
+ * Authorizes a policy write, and returns the policy with the verified author in place of any that the client sent.
+ */
     Document authorize(ObjectWrite write, Consumer<String> warnings) {
         Optional<PolicyAuthor> previous = write.old().flatMap(PolicyAuthor::of);
         boolean takesOver = write.object().has(TAKE_OVER) && write.changes(TAKE_OVER);
@@ -89,9 +88,8 @@ final class PolicyAuthorizer {
     }
 
     /**
-     * Returns true if the caller has more clusters than the author, which an edit must not lend to
-     * the author's workloads.
-     */
+ * Returns true if the caller may use strictly more clusters than the recorded author. The author then stays, so that an edit does not give the author's workloads the editor's clusters.
+ */
     private boolean keepsAuthor(ObjectWrite write, PolicyAuthor author) {
         if (write.key().namespace().isNone() || author.user().equals(write.caller().user())) {
             return false;
@@ -128,9 +126,8 @@ final class PolicyAuthorizer {
     }
 
     /**
-     * Checks a role or binding that a policy already selects. Holding its rights here is not
-     * enough, since they say nothing about the caller's rights in a member.
-     */
+ * Requires {@code bind} or {@code escalate} to write a role or binding that a policy already propagates. Holding its permissions here is not enough, because that proves nothing about the caller's permissions in a member cluster.
+ */
     void checkSelectedRbac(ObjectWrite write) {
         Attempt.OnResource exemption = Escalation.exemption(write);
         if (permissions.allows(write.caller(), exemption)) {
@@ -148,15 +145,14 @@ final class PolicyAuthorizer {
                         write.caller(),
                         exemption,
                         write.key(),
-                        policy.kind() + " " + policy.name() + " copies it to member clusters");
+                        policy.kind() + " " + policy.name() + " propagates it to member clusters");
             }
         }
     }
 
     /**
-     * Requires the rights to copy each selected kind. Replacing or deleting a policy takes them
-     * too, because that deletes its copies, such as the ResourceQuota that limits the caller.
-     */
+ * Requires permission to propagate each selected kind. This also applies to replacing or deleting a policy, which deletes the propagated objects, such as a ResourceQuota that limits the caller.
+ */
     void checkSelectors(Identity caller, ResourceKey key, Document policy) {
         if (caller.inAdministratorsGroup()) {
             return;
@@ -180,7 +176,7 @@ final class PolicyAuthorizer {
 
     private static List<Attempt.OnResource> rightsToCopy(
             ResourceSelector selector, Namespace namespace) {
-        // An unknown kind may be served later, so it takes the right on its whole group.
+        // An unknown kind may be served later, so require the permission on its whole API group.
         ResourceType type =
                 KindRegistry.federation()
                         .byKind(selector.apiVersion(), selector.kind())
@@ -199,7 +195,9 @@ final class PolicyAuthorizer {
                 : List.of(create);
     }
 
-    /** Verdicts name the workloads that an affinity term matches, and their clusters. */
+    /**
+ * Requires permission to list Placements in every other namespace that an affinity term names, because scheduling verdicts reveal the matching workloads and their clusters.
+ */
     private void checkAffinity(ObjectWrite write) {
         if (write.caller().inAdministratorsGroup()) {
             return;

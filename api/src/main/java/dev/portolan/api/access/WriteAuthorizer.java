@@ -23,19 +23,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Authorizes the content of a write, after {@link Permissions} has allowed its verb. Portolan acts
- * on stored objects with its own credentials, so the caller needs the right for whatever an object
- * makes it do. Safe for use by many threads.
+ * Authorizes the content of a write, after {@link Permissions} has allowed its verb. Portolan acts on stored objects with its own credentials, so the caller needs permission for everything that an object makes Portolan do. Thread-safe.
  */
 public final class WriteAuthorizer {
-    /** The loops trust these as their own records, whatever a namespace's roles allow. */
+    /**
+ * Types that Portolan's controllers trust as their own state. Namespace roles never grant write access to them.
+ */
     private static final Set<ResourceType> SYSTEM_RECORDS =
             Set.of(
                     ResourceType.PLACEMENTS,
                     ResourceType.MEMBER_SERVICES,
                     ResourceType.SERVICE_IMPORTS);
 
-    /** Controllers write these to kube-system, and they never reach a member. */
+    /**
+ * Types exempt from the system namespace check: controllers write them to kube-system, and they never reach a member cluster.
+ */
     private static final Set<ResourceType> LOCAL_TYPES =
             Set.of(ResourceType.LEASES, ResourceType.EVENTS);
 
@@ -59,12 +61,11 @@ public final class WriteAuthorizer {
     }
 
     /**
-     * Checks a create or an update.
-     *
-     * @param warnings receives warnings for the client
-     * @return the object to store; a placement policy has its author recorded
-     * @throws ApiException 403 naming the missing right; for a role or binding also 404 or 422
-     */
+ * Checks a create or an update.
+ * @param warnings receives warnings for the client
+ * @return the object to store; a placement policy has its author recorded
+ * @throws ApiException 403 naming the missing permission; for a role or binding also 404 or 422
+ */
     public Document authorize(ObjectWrite write, Consumer<String> warnings) {
         if (!write.caller().inAdministratorsGroup()) {
             checkLocation(write.caller(), write.key());
@@ -85,10 +86,9 @@ public final class WriteAuthorizer {
     }
 
     /**
-     * Checks a delete.
-     *
-     * @throws ApiException 403 naming the missing right
-     */
+ * Checks a delete.
+ * @throws ApiException 403 naming the missing permission
+ */
     public void authorizeDelete(Identity caller, StoredObject object) {
         checkDelete(caller, object.key(), object.content());
     }
@@ -132,9 +132,8 @@ public final class WriteAuthorizer {
     }
 
     /**
-     * A workload follows its volumes even to a revoked cluster, so attaching one to existing
-     * volumes needs their clusters. Leases outlive their application, and name its primary.
-     */
+ * Requires the verb {@code place} on the clusters of any existing volumes that the write attaches a workload to, because a workload follows its volumes even to a revoked cluster. Volume Leases count too: they outlive their application and name its primary cluster.
+ */
     private void checkVolumeClusters(ObjectWrite write) {
         if (!write.type().equals(ResourceType.PROTECTED_APPLICATIONS) || !write.changes("spec")) {
             return;
@@ -185,8 +184,8 @@ public final class WriteAuthorizer {
     }
 
     /**
-     * Preemption between clusters happens before a member's ResourceQuota could refuse the class.
-     */
+ * Requires the verb {@code use} on the PriorityClass. Portolan preempts before a member's ResourceQuota could reject the class.
+ */
     private void checkPriorityClass(ObjectWrite write) {
         for (String[] field : PRIORITY_CLASS_FIELDS) {
             String name = write.object().text(field);

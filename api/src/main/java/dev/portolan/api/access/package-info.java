@@ -1,6 +1,5 @@
 /**
- * Who may do what: Kubernetes' roles and bindings, for kubectl and gRPC alike.
- *
+ * Authorization for the Kubernetes API and gRPC: RBAC, impersonation, and checks that prevent privilege escalation through the content of a write.
  * @see <a href="https://kubernetes.io/docs/reference/access-authn-authz/rbac/">RBAC</a>
  */
 @NullMarked

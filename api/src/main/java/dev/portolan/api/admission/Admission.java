@@ -10,41 +10,43 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One check of an object that is about to be stored. Pure: it sees the world through its input
- * alone.
+ * A validating admission check on an object that is about to be stored. Implementations are pure: they read nothing but their {@link Input}.
  */
 @FunctionalInterface
 public interface Admission {
-    /** What the check finds. Never throws for an object that its schema allows. */
+    /**
+ * Checks an object. Must not throw for an object that passed schema validation.
+ */
     Review review(Input input);
 
     /**
-     * What a check may look at.
-     *
-     * @param object as it is to be stored
-     * @param old as it is; empty for a new object
-     * @param others the objects beside it
-     */
+ * The input of an admission check.
+ * @param object the object to be stored
+ * @param old the currently stored object; empty for a create
+ * @param others read access to other stored objects
+ */
     record Input(ServedKind kind, Document object, Optional<Document> old, Others others) {
-        /** Whether the object is of a type. */
         public boolean isOf(ResourceType type) {
             return kind.type().equals(type);
         }
     }
 
-    /** The other objects, as this node knows them now. */
+    /**
+ * Read access to the objects in this node's local copy of the store.
+ */
     @FunctionalInterface
     interface Others {
-        /** The objects of a type in a namespace, or in all with {@link Namespace#NONE}. */
+        /**
+ * Returns the objects of a type in one namespace, or in all namespaces for {@link Namespace#NONE}.
+ */
         List<Document> list(ResourceType type, Namespace namespace);
     }
 
     /**
-     * What a check found.
-     *
-     * @param causes why the object is refused; empty where it is not
-     * @param warnings what its author should know
-     */
+ * The result of an admission check.
+ * @param causes the reasons for denying the write; empty if it is allowed
+ * @param warnings warnings to return to the client
+ */
     record Review(List<Cause> causes, List<String> warnings) {
         public static final Review CLEAN = new Review(List.of(), List.of());
 

@@ -5,11 +5,15 @@ import dev.portolan.api.schema.ServedKind;
 
 import java.util.List;
 
-/** The checks that Portolan comes with. */
+/**
+ * The admission checks that the control cluster runs on every create and update.
+ */
 public final class BuiltInAdmissions {
     private BuiltInAdmissions() {}
 
-    /** All of them, in the order in which they are asked, for a server of {@code kinds}. */
+    /**
+ * Returns the checks in execution order, for a server that serves {@code kinds}.
+ */
     public static List<Admission> inOrder(KindRegistry kinds) {
         return List.of(
                 new ReadsAsRecord(),

@@ -15,8 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Refuses a ProtectedApplication that would share a Lease with another. Lease names are joined with
- * hyphens, so {@code shop/eu-db} would otherwise fence the volumes of {@code shop-eu/db}.
+ * An admission check that denies a ProtectedApplication that would share a Lease with another. Lease names are joined with hyphens, so {@code shop/eu-db} could otherwise fence the volumes of {@code shop-eu/db}.
  */
 final class DistinctVolumeLeases implements Admission {
     @Override
@@ -51,7 +50,7 @@ final class DistinctVolumeLeases implements Admission {
                     .map(application::group)
                     .map(VolumeGroup::leaseKey);
         } catch (DocumentException e) {
-            // An unreadable application holds no Lease. ReadsAsRecord reports the problem.
+            // An unreadable application holds no Lease. ModelDecodingCheck reports the problem.
             return Stream.of();
         }
     }

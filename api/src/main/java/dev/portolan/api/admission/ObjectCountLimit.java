@@ -5,7 +5,9 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.Map;
 
-/** Limits the objects per namespace of those kinds that cost the leader work on every pass. */
+/**
+ * An admission check that caps the number of objects per namespace, for kinds that the leader processes on every reconciliation pass.
+ */
 final class ObjectCountLimit implements Admission {
     private static final Map<ResourceType, Integer> MAX_PER_NAMESPACE =
             Map.of(

@@ -20,13 +20,15 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Warns of a placement policy that selects no object, or names clusters that have not joined. */
+/**
+ * An admission check that warns if a placement policy selects no object or names a cluster that has not joined. Never denies a write.
+ */
 final class PolicyReach implements Admission {
     private final BiFunction<String, String, Optional<ResourceType>> types;
 
     /**
-     * @param types the type of an apiVersion and a kind, if it is served
-     */
+ * @param types maps an apiVersion and a kind to the resource type, if it is served
+ */
     PolicyReach(BiFunction<String, String, Optional<ResourceType>> types) {
         this.types = types;
     }
@@ -41,7 +43,7 @@ final class PolicyReach implements Admission {
         try {
             policy = PlacementPolicy.read(input.object());
         } catch (DocumentException e) {
-            // Refused by ReadsAsRecord, which says why.
+            // ModelDecodingCheck denies the write and reports the problem.
             return Review.CLEAN;
         }
         List<String> warnings = new ArrayList<>();

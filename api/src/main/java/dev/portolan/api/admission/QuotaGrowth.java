@@ -19,9 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Refuses a change by which the replicas that a workload has would reserve more than the quotas of
- * its namespace admit. New replicas can be held back later; these run already, and what runs is not
- * taken away.
+ * An admission check that denies a pod template change if the workload's placed replicas would then exceed a PlacementQuota. The scheduler can hold back new replicas, but it does not remove running ones to enforce a quota, so this case must be caught at admission.
  */
 final class QuotaGrowth implements Admission {
     private static final String FIELD = "spec.template.spec.containers";
@@ -57,7 +55,7 @@ final class QuotaGrowth implements Admission {
                             FIELD,
                             "the requests are too large to count against the namespace's quotas"));
         } catch (DocumentException | IllegalArgumentException e) {
-            // What cannot be read is told by the checks and loops whose matter it is.
+            // Other checks and controllers report unreadable objects.
             return Review.CLEAN;
         }
     }
@@ -88,10 +86,7 @@ final class QuotaGrowth implements Admission {
                     causes.add(
                             Cause.forbidden(
                                     FIELD,
-                                    limit.refusal(wanted)
-                                            + " by the "
-                                            + wanted.pods()
-                                            + " that run"));
+                                    limit.refusal(wanted) + " by the " + wanted.pods() + " running replicas"));
                 }
             }
         }

@@ -22,8 +22,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Refuses an object of Portolan's kinds that its loops could not read: what the schema allows and
- * the record does not.
+ * An admission check that decodes an object of a Portolan kind into its model record, and denies the write if that fails. The records enforce rules that the schema does not, and controllers cannot process an object that does not decode.
  */
 final class ReadsAsRecord implements Admission {
     private static final Map<ResourceType, Consumer<Document>> READERS =
@@ -58,14 +57,14 @@ final class ReadsAsRecord implements Admission {
             return Review.refused(
                     Cause.invalid(e.field().isEmpty() ? "spec" : e.field(), e.problem()));
         } catch (IllegalArgumentException e) {
-            // Names are read outside the document's parts.
+            // Invalid spec and status fields throw DocumentException, so this is about the name.
             return Review.refused(Cause.invalid("metadata.name", String.valueOf(e.getMessage())));
         }
     }
 
     /**
-     * An object that was stored before a limit existed must still be able to lose its finalizers.
-     */
+ * Returns true for a metadata-only update of an object that is being deleted. Finalizers must be removable even from an object that was stored before a limit was introduced.
+ */
     private static boolean isBeingFinalized(Input input) {
         return input.old()
                 .filter(old ->

@@ -1,8 +1,5 @@
 /**
- * Checks of an object before it is stored that go beyond its schema. An {@link
- * dev.portolan.api.admission.Admission} is pure; {@link
- * dev.portolan.api.admission.BuiltInAdmissions} lists those that Portolan's own kinds pass, in
- * order.
+ * Admission checks, which validate an object beyond its schema before it is stored. Each {@link dev.portolan.api.admission.Admission} is a pure function. {@link dev.portolan.api.admission.BuiltInAdmissions} lists Portolan's checks in order.
  */
 @NullMarked
 package dev.portolan.api.admission;

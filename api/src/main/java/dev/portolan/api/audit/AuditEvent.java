@@ -33,8 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Builds the {@code audit.k8s.io/v1} Event of one request, and emits it at each stage. Every text
- * of the client is bounded.
+ * Builds the {@code audit.k8s.io/v1} Event of one request, and emits it at each stage. Client-supplied strings and bodies are limited in size. Thread-safe.
  */
 final class AuditEvent implements RequestAudit {
     private static final DateTimeFormatter MICROSECONDS =
@@ -132,7 +131,7 @@ final class AuditEvent implements RequestAudit {
         if (failed) {
             ObjectNode status = event.withObjectProperty("responseStatus");
             putText(status, "reason", body.path("reason").asText());
-            // The error about a written Secret may quote its content.
+            // An error message for a Secret write may quote the Secret's data.
             if (!info.isFor(ResourceType.SECRETS)
                     || !Set.of("create", "update", "patch").contains(info.verb())) {
                 putText(status, "message", body.path("message").asText());
@@ -155,7 +154,9 @@ final class AuditEvent implements RequestAudit {
         emit(event.path("user").isEmpty() ? Stage.ResponseStarted : Stage.ResponseComplete);
     }
 
-    /** A client can ask for the created object as a Table, which has the name only in a cell. */
+    /**
+ * Returns the name of the created object. If the client requested a Table, the name is only in a cell.
+ */
     private static String createdName(JsonNode response) {
         int column = response.path("columnDefinitions").findValuesAsText("name").indexOf("Name");
         return response.at(column < 0 ? "/metadata/name" : "/rows/0/cells/" + column).asText();
@@ -201,7 +202,8 @@ final class AuditEvent implements RequestAudit {
             removeManagedFields(body);
             body.path("items").forEach(AuditEvent::removeManagedFields);
         }
-        // As text: a tree at the parser's depth limit would be too deep to write inside the event.
+        // Embed as raw text: a tree at the parser's depth limit would be too deep to serialize
+        // inside the event.
         event.putRawValue(field, new RawValue(body.toString()));
     }
 
@@ -211,7 +213,9 @@ final class AuditEvent implements RequestAudit {
         }
     }
 
-    /** Returns a missing node for a malformed body, which the API itself answers. */
+    /**
+ * Parses the request body. Returns a missing node if it is malformed; the request handler reports that error.
+ */
     private static JsonNode parseRequest(ApiRequest request) {
         try {
             if (request.contentType().contains("apply-patch")) {

@@ -23,9 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Appends lines to a file on its own thread, and rotates it to {@code FILE.1}, {@code FILE.2} and
- * so on. Thread-safe. A line that finds the queue or the disk full is dropped and counted, so that
- * the API keeps serving. Lines are not synced.
+ * Appends audit events to a file on a background thread, and rotates it to {@code FILE.1}, {@code FILE.2} and so on. If the queue or the disk is full, the line is dropped and counted, so that the API keeps serving. Lines are not fsynced. Thread-safe.
  */
 public final class AuditFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
@@ -52,11 +50,13 @@ public final class AuditFile implements AutoCloseable {
         open().close();
     }
 
-    /** Queues one line, without its line end. Never blocks. */
+    /**
+ * Queues a line, which must not include the line terminator. Never blocks.
+ */
     public void append(String line) {
         byte[] bytes = (line + "\n").getBytes(UTF_8);
         if (!freeBytes.tryAcquire(bytes.length)) {
-            drop("the disk does not keep up");
+            drop("the write queue is full");
             return;
         }
         try {
@@ -66,7 +66,9 @@ public final class AuditFile implements AutoCloseable {
         }
     }
 
-    /** The number of lines lost since the start. */
+    /**
+ * Returns the number of lines dropped since this writer was created.
+ */
     public long dropped() {
         return dropped.get();
     }
@@ -109,12 +111,14 @@ public final class AuditFile implements AutoCloseable {
 
     private void drop(String reason) {
         long total = dropped.incrementAndGet();
-        if (Long.bitCount(total) == 1) { // only at powers of two, or this log would flood too
+        if (Long.bitCount(total) == 1) { // Log at powers of two to avoid a flood.
             LOG.error("event=audit_events_dropped total={} reason=\"{}\"", total, reason);
         }
     }
 
-    /** Writes the queued lines, for five seconds at most. */
+    /**
+ * Waits up to five seconds for queued lines to be written, and drops the rest.
+ */
     @Override
     public void close() {
         writer.shutdown();

@@ -10,7 +10,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Starts the audit record of each request. Thread-safe. */
+/**
+ * The entry point for audit logging: creates a {@link RequestAudit} for each request. Thread-safe.
+ */
 @FunctionalInterface
 public interface AuditLog {
     AuditLog OFF = (_, _) -> RequestAudit.NONE;

@@ -24,7 +24,9 @@ import java.util.stream.Stream;
  * by a rule that names {@code secrets}. Immutable.
  */
 public final class AuditPolicy {
-    /** The amount of detail, ascending; spelled as in the file. */
+    /**
+ * The audit levels, in order of increasing detail. Constants are spelled as in the policy file.
+ */
     enum Level {
         None,
         Metadata,
@@ -32,7 +34,9 @@ public final class AuditPolicy {
         RequestResponse
     }
 
-    /** The moments at which a request is logged; spelled as in the file. */
+    /**
+ * The stages at which a request is logged. Constants are spelled as in the policy file.
+ */
     enum Stage {
         RequestReceived,
         ResponseStarted,
@@ -40,7 +44,9 @@ public final class AuditPolicy {
         Panic
     }
 
-    /** The policy's verdict on one request. */
+    /**
+ * The audit settings that the policy selects for one request.
+ */
     record Detail(Level level, List<Stage> omitStages, boolean omitManagedFields) {}
 
     record PolicyFile(
@@ -76,7 +82,7 @@ public final class AuditPolicy {
             require(level != null, "a rule needs a level");
             require(
                     nonResourceURLs.isEmpty() || (resources.isEmpty() && namespaces.isEmpty()),
-                    "a rule cannot have nonResourceURLs beside resources or namespaces");
+                    "a rule cannot combine nonResourceURLs with resources or namespaces");
             require(
                     nonResourceURLs.stream().allMatch(url -> url.matches("\\*|/[^*]*\\*?")),
                     "nonResourceURLs must begin with / and may have * only at the end");
@@ -127,7 +133,9 @@ public final class AuditPolicy {
         this.file = file;
     }
 
-    /** Returns the policy that logs the metadata of every request but health probes. */
+    /**
+ * Returns the default policy, which logs the metadata of every request except health and version probes.
+ */
     public static AuditPolicy builtIn() {
         return parse(
                 "the built-in policy",
@@ -142,10 +150,9 @@ public final class AuditPolicy {
     }
 
     /**
-     * Parses a policy. Unknown fields are refused, since a misspelled one would widen its rule.
-     *
-     * @throws IllegalArgumentException naming {@code where} and the mistake
-     */
+ * Parses a policy. Unknown fields are rejected, because a misspelled field would widen its rule.
+ * @throws IllegalArgumentException naming the source and the error
+ */
     public static AuditPolicy parse(String where, String yaml) {
         var mapper = new YAMLMapper();
         for (Class<?> type : List.of(List.class, String.class)) {

@@ -8,11 +8,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Consumer;
 
 /**
- * The head of a request, as the audit log needs it.
- *
- * @param path not decoded
- * @param query not decoded; null if there is none
- * @param onAuditId receives the ID of the events, if the request is logged
+ * The request line, headers and client address that an audit event is built from.
+ * @param path the raw path, still percent-encoded
+ * @param query the raw query string, or null if there is none
+ * @param onAuditId receives the audit ID if the request is logged
  */
 public record AuditedRequest(
         String method,

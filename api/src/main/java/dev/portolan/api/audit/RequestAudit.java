@@ -8,10 +8,14 @@ public interface RequestAudit {
     /** The record of a request that is not logged. */
     RequestAudit NONE = new RequestAudit() {};
 
-    /** The status of a request whose client left before the answer. */
+    /**
+ * The status that is logged if the client disconnects before the response.
+ */
     int CLIENT_LEFT = 499;
 
-    /** Notes the request's body. May parse it, so not for an event loop. */
+    /**
+ * Records the request body. May parse it, so do not call this on an event loop.
+ */
     default void body(ApiRequest request) {}
 
     /** Logs the start of a long-running response. */

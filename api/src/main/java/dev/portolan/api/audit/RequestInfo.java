@@ -14,11 +14,12 @@ import java.util.Optional;
 
 /**
  * The attributes of a request that audit rules match.
- *
- * @param verb the Kubernetes verb; for other paths, gRPC among them, the HTTP method in lower case
+ * @param verb the Kubernetes verb, or the lower-case HTTP method for non-resource requests, including gRPC calls
  */
 record RequestInfo(String verb, String path, Optional<RequestPath.Resource> resource) {
-    /** Classifies a request. One whose URL does not parse counts as a request for a plain path. */
+    /**
+ * Classifies a request. A URL that does not parse is treated as a non-resource request.
+ */
     static RequestInfo of(AuditedRequest request) {
         String method = request.method().toLowerCase(Locale.ROOT);
         try {
@@ -78,11 +79,13 @@ record RequestInfo(String verb, String path, Optional<RequestPath.Resource> reso
                     .name()
                     .orElse("");
         } catch (ApiException | IllegalArgumentException e) {
-            return ""; // The API refuses the request, and that refusal is logged.
+            return ""; // The API rejects the request, and that is logged.
         }
     }
 
-    /** The namespace, or an empty string. A Namespace object counts as inside itself. */
+    /**
+ * Returns the namespace, or an empty string. For a Namespace object, returns its own name.
+ */
     String namespace() {
         return resource.map(
                         at -> isFor(ResourceType.NAMESPACES) ? at.name() : at.namespace().name())

@@ -13,9 +13,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the connections of one port. A connection is anonymous from the TCP accept until its first
- * authenticated request. Too many anonymous connections evict each other instead of keeping new
- * clients out. Thread-safe.
+ * Limits the connections of one port. A connection is anonymous from the TCP accept until its first authenticated request. At the anonymous limit, a new connection evicts the oldest one of the busiest address, so a flood cannot lock out new clients. Thread-safe.
  */
 public final class ConnectionLimits {
     static final int MAX_ANONYMOUS = 1024;

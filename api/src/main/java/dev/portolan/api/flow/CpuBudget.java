@@ -7,7 +7,9 @@ import java.time.Duration;
  * negative. All times are nanoseconds of a monotonic clock. Not thread-safe.
  */
 final class CpuBudget {
-    /** Debt beyond this is forgiven, so that one mistake does not lock a user out for hours. */
+    /**
+ * Caps the debt, so that one expensive request does not lock a user out for hours.
+ */
     private static final long MAX_DELAY_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final double cores;

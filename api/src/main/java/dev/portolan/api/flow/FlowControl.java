@@ -9,9 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Shares one node among its users by the cost of their requests. A user beyond the share is first
- * slowed down and then refused. Members of {@code system:masters} have no CPU limit and larger
- * buffers. One instance serves all ports of a node. Thread-safe.
+ * Per-user flow control, which divides a node's resources among users by the cost of their requests. A user who exceeds a limit is first delayed and then rejected. Members of {@code system:masters} have no CPU limit and larger buffers. One instance serves all ports of a node. Thread-safe.
  */
 public final class FlowControl {
     private static final int FIRST_SWEEP = 1024;
@@ -40,13 +38,11 @@ public final class FlowControl {
     }
 
     /**
-     * Registers a request. Never blocks.
-     *
-     * @param caller as authenticated, before impersonation
-     * @param address of the client; each anonymous address is a user of its own, so that a flood
-     *     does not fail health probes
-     * @return empty if the caller has so many open requests that even a refusal costs too much
-     */
+ * Registers a request. Never blocks.
+ * @param caller the authenticated identity, before impersonation
+ * @param address the client's IP address; each anonymous address counts as a separate user, so that a flood does not fail health probes
+ * @return a permit, or empty if the caller is at the hard limit of open requests, where even an error response costs too much
+ */
     public synchronized Optional<RequestPermit> open(Identity caller, String address) {
         UserAccount account = account(caller, address);
         return account.requests.tryAdd(1)

@@ -6,12 +6,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The prices of work, in CPU time. The executing thread is measured. Work that a request causes on
- * other threads and nodes is estimated, and charged to the user for whom the current thread runs
- * {@link RequestPermit#execute}, if any.
+ * The cost model of flow control, in nanoseconds of CPU time. Time on the executing thread is measured, and work on other threads and nodes is estimated. Costs are charged to the user whose {@link RequestPermit#execute} the current thread is running, if any.
  */
 public final class RequestCost {
-    /** Parsing, authentication and thread switches. */
+    /**
+ * Covers parsing, authentication and context switches.
+ */
     static final long NANOS_PER_REQUEST = 500_000;
 
     /** Starting and ending a watch: two threads, a subscription, and a stream on the event loop. */
@@ -19,16 +19,24 @@ static final long NANOS_PER_WATCH = 10_000_000;
 
 static final long NANOS_PER_SOCKET_WRITE = 30_000;
 
-    /** TLS, copies and their garbage. */
+    /**
+ * Covers TLS, buffer copies and garbage collection.
+ */
     static final long NANOS_PER_NETWORK_BYTE = 20;
 
-    /** Replication, and the loops that react to a change on every node. */
+    /**
+ * Covers replication and the controllers that react to a change on every node.
+ */
     private static final long NANOS_PER_WRITE = 5_000_000;
 
-    /** High, since all other writes wait behind a large log entry. */
+    /**
+ * Deliberately high, because a large log entry delays all other writes.
+ */
     private static final long NANOS_PER_STORED_BYTE = 500;
 
-    /** A longer wait for a shared loop is more likely due to other users' work. */
+    /**
+ * Caps the charge for waiting on a shared thread. Longer waits are probably caused by other users.
+ */
     private static final long MAX_DELEGATED_NANOS = 250_000_000;
 
     private static final long LARGE_OBJECT_BYTES = 128 * 1024;
@@ -37,7 +45,9 @@ static final long NANOS_PER_SOCKET_WRITE = 30_000;
 
     private RequestCost() {}
 
-    /** Charges a write to the store; {@code bytes} is called only if a user pays. */
+    /**
+ * Charges for a store write. Evaluates {@code bytes} only if there is a user to charge.
+ */
     public static void chargeWrite(LongSupplier bytes) {
         if (PAYER.isBound()) {
             PAYER.get().charge(NANOS_PER_WRITE + NANOS_PER_STORED_BYTE * bytes.getAsLong());
@@ -45,9 +55,8 @@ static final long NANOS_PER_SOCKET_WRITE = 30_000;
     }
 
     /**
-     * Waits, if the object is large, until the user's other requests for large objects have ended.
-     * Changing an object takes up to a hundred times its size in memory.
-     */
+ * Takes the user's large-object lock for the rest of the request if the object is large. Updating an object needs up to a hundred times its size in memory, so each user updates one at a time.
+ */
     public static void awaitTurnFor(LongSupplier objectBytes) {
         if (PAYER.isBound()
                 && !PAYER.get().largeObject.isHeldByCurrentThread()

@@ -11,12 +11,12 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
- * One request's claim on its user's share, from the request's head to the end of the response.
- * Methods throw {@link ThrottledException} if the share is used up. Only {@link #execute} and
- * {@link #encode} block. Thread-safe.
+ * The flow control handle of one request, held from the arrival of its headers to the end of its response. Methods throw {@link ThrottledException} if the user is over a limit. Only {@link #execute} and {@link #encode} block. Thread-safe.
  */
 public final class RequestPermit implements AutoCloseable {
-    /** Streams wait longer than requests: a stream that ends comes back as a costly list. */
+    /**
+ * Streams may wait longer than requests, because a client whose watch ends does an expensive relist.
+ */
     private static final int STREAM_WAIT_FACTOR = 6;
 
     /** Queue entries, promises and frame headers of one pending write. */
@@ -37,7 +37,9 @@ public final class RequestPermit implements AutoCloseable {
         this.threads = threads;
     }
 
-    /** Refuses early, before a body is kept, if the request has no chance to execute. */
+    /**
+ * Charges the fixed request cost, or rejects the request before its body is buffered if it cannot execute in time.
+ */
     public void admit() {
         if (account.requests.isOverHalf()) {
             throw account.refusal("has too many open requests");
@@ -71,7 +73,9 @@ if (!account.watches.tryAdd(1)) {
         account.requests.add(-1);
     }
 
-    /** Waits for the user's turn, runs the work, and charges it. Rethrows what the work throws. */
+    /**
+ * Waits for a seat and for CPU budget, runs the work, and charges its CPU time. Rethrows the work's exceptions.
+ */
     public <T> T execute(Supplier<T> work) throws InterruptedException {
         if (account.isAdministrator) {
             return work.get();
@@ -87,11 +91,10 @@ if (!account.watches.tryAdd(1)) {
     }
 
     /**
-     * Waits until the user has room for output, then encodes the next part of a stream.
-     *
-     * @param encoder must not block; returns empty if there is nothing to send
-     * @param size in bytes; the part is {@linkplain #buffered buffered} when this returns
-     */
+ * Waits until the user has output buffer capacity, then encodes the next chunk of a stream. The chunk is already counted by {@link #buffered} on return.
+ * @param encoder must not block; returns empty if there is nothing to send
+ * @param size returns the size of a chunk in bytes
+ */
     public <T> Optional<T> encode(Supplier<Optional<T>> encoder, ToIntFunction<T> size)
             throws InterruptedException {
         long deadline = System.nanoTime() + maxWaitNanos * STREAM_WAIT_FACTOR;
@@ -103,7 +106,8 @@ if (!account.watches.tryAdd(1)) {
             return encodeInTurn(encoder, size, deadline);
         } finally {
             account.encoder.release();
-            // Virtual threads are not preempted, and a watch that filters events out never blocks.
+            // Yield: virtual threads are not preempted, and a watch that filters out all events
+            // never blocks.
             Thread.sleep(Duration.ZERO);
         }
     }

@@ -2,9 +2,13 @@ package dev.portolan.api.flow;
 
 import java.time.Duration;
 
-/** A refusal by flow control. It has no stack trace, since floods produce many. */
+/**
+ * Thrown when flow control rejects a request. Has no stack trace, because a flood produces many of these.
+ */
 public final class ThrottledException extends RuntimeException {
-    /** Servers hold a refusal back for this long, which slows clients that retry at once. */
+    /**
+ * The delay before a rejection is sent, which slows down clients that retry immediately.
+ */
     public static final Duration ANSWER_DELAY = Duration.ofSeconds(1);
 
     private static final long serialVersionUID = 1L;

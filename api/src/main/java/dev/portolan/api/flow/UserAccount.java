@@ -9,12 +9,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The resources that one user holds on this node, and the user's CPU budget. Thread-safe. */
+/**
+ * The flow control state of one user on this node: open requests, watches, buffers and CPU budget. Thread-safe.
+ */
 final class UserAccount {
     private static final Logger LOG = LoggerFactory.getLogger(UserAccount.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
-    /** Room that other users free wakes no waiter here, so waiters look again this often. */
+    /**
+ * The polling interval of waiting threads. Capacity that other users release does not notify this account.
+ */
     private static final long RECHECK_NANOS = Duration.ofMillis(250).toNanos();
 
     private static final int SEATS = 4;
@@ -24,7 +28,9 @@ final class UserAccount {
     private static final int ADMINISTRATOR_FACTOR = 8;
     private static final long ADMINISTRATOR_WATCHES = 16_384;
 
-    /** The sums over a set of users. */
+    /**
+ * The combined usage of all accounts that share a pool.
+ */
     record Totals(
             AtomicLong requests, AtomicLong watches, AtomicLong bodyBytes, AtomicLong outputBytes) {
         Totals() {
@@ -34,16 +40,22 @@ final class UserAccount {
 
     final boolean isAdministrator;
 
-    /** Open requests but for watches. The upper half is for refusals on their way out. */
+    /**
+ * Open requests, excluding watches. The upper half of the limit is for requests whose rejection is pending.
+ */
     final UserShare requests;
 
     final UserShare watches;
     final UserShare bodyBytes;
 
-    /** Unread output. Streams stop at half of it, which leaves room for plain requests. */
+    /**
+ * Output that the client has not read. Streams pause at half the limit, which leaves capacity for ordinary requests.
+ */
     final UserShare outputBytes;
 
-    /** Requests that execute at once. */
+    /**
+ * Limits the number of requests that execute concurrently.
+ */
     final Semaphore seats = new Semaphore(SEATS, true);
 
     /** Streams encode one at a time, so that one user occupies one carrier thread at most. */
@@ -84,7 +96,10 @@ peakCpu.charge(cpuNanos, now);
         }
     }
 
-    /** Returns the wait for CPU budget, or refuses if the wait would pass the deadline. */
+    /**
+ * Returns the time until CPU budget is available.
+ * @throws ThrottledException if that is after the deadline
+ */
     synchronized long cpuDelayNanos(long deadline) {
         long now = System.nanoTime();
         long delay = cpu.delayNanos(now);
@@ -95,7 +110,10 @@ peakCpu.charge(cpuNanos, now);
 return Math.max(delay, Math.min(peakCpu.delayNanos(now), deadline - now));
     }
 
-    /** Waits until the user has CPU budget and room for output, or refuses at the deadline. */
+    /**
+ * Waits until the user has CPU budget and output buffer capacity.
+ * @throws ThrottledException if the deadline cannot be met
+ */
     synchronized void awaitTurn(boolean isStream, long deadline) throws InterruptedException {
         while (true) {
             long delay = cpuDelayNanos(deadline);
@@ -128,7 +146,9 @@ return Math.max(delay, Math.min(peakCpu.delayNanos(now), deadline - now));
                 1 + (int) TimeUnit.NANOSECONDS.toSeconds(cpu.delayNanos(now)));
     }
 
-    /** Returns true if a new account would be the same as this one. */
+    /**
+ * Returns true if the account holds nothing and has a full CPU budget, so it can be discarded.
+ */
     synchronized boolean isIdle() {
         return requests.isUnused()
                 && watches.isUnused()

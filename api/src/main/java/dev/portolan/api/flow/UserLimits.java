@@ -3,12 +3,11 @@ package dev.portolan.api.flow;
 import java.time.Duration;
 
 /**
- * The share of one node that each user gets.
- *
- * @param cpuPerSecond CPU time that a user earns every second
- * @param cpuBurst CPU time that a user can save up
- * @param watches open watches, over HTTP and gRPC together
- * @param maxWait how long a request may queue before it is refused
+ * The flow control limits for each user on one node.
+ * @param cpuPerSecond the refill rate of the user's CPU token bucket
+ * @param cpuBurst the capacity of that bucket
+ * @param watches the maximum number of open watches, over HTTP and gRPC together
+ * @param maxWait the longest time that a request may queue before it is rejected
  */
 public record UserLimits(Duration cpuPerSecond, Duration cpuBurst, int watches, Duration maxWait) {
     public static final UserLimits DEFAULT = of(5, Duration.ofSeconds(10), 500);

@@ -3,14 +3,17 @@ package dev.portolan.api.flow;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One user's part of a resource that all users share. When the shared total is used up, users who
- * hold little may still go on, so a few heavy users cannot lock out the rest. Thread-safe.
+ * One user's usage of a shared resource, such as connections or buffer bytes, with a per-user limit and a total limit. Light users are exempt from the total limit, so a few heavy users cannot lock out the rest. Thread-safe.
  */
 final class UserShare {
-    /** A user who holds at most this fraction of the limit counts as holding little. */
+    /**
+ * Usage up to the per-user limit divided by this number is exempt from the total limit.
+ */
     private static final int RESERVED_FRACTION = 64;
 
-    /** All users together get this many times the limit of one. */
+    /**
+ * The total limit for all users, as a multiple of the per-user limit.
+ */
     private static final int FULL_SHARES = 6;
 
     private final AtomicLong used = new AtomicLong();
@@ -22,7 +25,9 @@ final class UserShare {
         this.total = total;
     }
 
-    /** Takes an amount if it fits, and returns whether it did. */
+    /**
+ * Adds the amount and returns true if it is within the limits.
+ */
     synchronized boolean tryAdd(long amount) {
         boolean fits = fits(amount);
         if (fits) {
@@ -38,7 +43,9 @@ final class UserShare {
                         || total.get() + amount <= limit * FULL_SHARES);
     }
 
-    /** Takes an amount even beyond the limit; a negative amount gives back. */
+    /**
+ * Adds the amount without checking the limits. A negative amount releases usage.
+ */
     void add(long amount) {
         used.addAndGet(amount);
         total.addAndGet(amount);

@@ -23,7 +23,9 @@ import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** The call of {@code BackupService}: one backup at a time, as fast as its caller takes it. */
+/**
+ * The gRPC {@code BackupService}. Streams one backup at a time, at the pace at which the client reads it.
+ */
 final class BackupGrpcService implements Service {
     private static final Logger LOG = LoggerFactory.getLogger(BackupGrpcService.class);
 
@@ -34,9 +36,8 @@ final class BackupGrpcService implements Service {
     private final Semaphore free = new Semaphore(1);
 
     /**
-     * @param calls on threads of the platform: to encode a large state would hold a carrier of
-     *     virtual ones
-     */
+ * @param calls must use platform threads, because encoding a large state would monopolize a virtual thread's carrier
+ */
     BackupGrpcService(
             Vertx vertx,
             Backups backups,
@@ -82,8 +83,7 @@ final class BackupGrpcService implements Service {
         if (!free.tryAcquire()) {
             throw new QueryException(
                     QueryException.Reason.OVERLOADED,
-                    "another backup is being taken from this node: ask again later, or another"
-                            + " node");
+                    "another backup is being taken from this node; try again later or use another node");
         }
         try {
             backups.write(stream);
@@ -105,9 +105,7 @@ final class BackupGrpcService implements Service {
     private static StoreException withWayOut(StoreException unavailable) {
         return new StoreException(
                 StoreException.Reason.UNAVAILABLE,
-                unavailable.getMessage()
-                        + "; where the other nodes are lost for good, stop this one and back up its"
-                        + " files: portolan backup create FILE --data-dir DIR",
+                unavailable.getMessage() + "; if the other nodes are permanently lost, stop this node and back up its files: portolan backup create FILE --data-dir DIR",
                 unavailable);
     }
 

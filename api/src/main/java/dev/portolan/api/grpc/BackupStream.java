@@ -16,8 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What is written here goes to the caller in parts. Waits while the caller takes nothing, so that
- * no more than a few parts are in memory. For one thread.
+ * An output stream that sends a backup to a gRPC client in chunks. Writes block while the client is not reading, which bounds memory use. For use by one writer thread.
  */
 final class BackupStream extends OutputStream {
     private static final int PART_BYTES = 64 * 1024;
@@ -31,10 +30,14 @@ final class BackupStream extends OutputStream {
     private int filled;
     private long bytes;
 
-    /** Written on the call's context. */
+    /**
+ * Set on the call's Vert.x context, and read by the writer thread.
+ */
     private volatile boolean gone;
 
-    /** To be made on the call's own context. */
+    /**
+ * Must be called on the call's Vert.x context.
+ */
     BackupStream(
             Context context, GrpcServerRequest<CreateBackupRequest, CreateBackupResponse> call) {
         this.context = context;
@@ -47,7 +50,6 @@ final class BackupStream extends OutputStream {
                 .ifPresent(deadline -> deadline.onSuccess(_ -> leave()));
     }
 
-    /** How much was written so far. */
     long bytes() {
         return bytes;
     }
@@ -72,7 +74,9 @@ final class BackupStream extends OutputStream {
         }
     }
 
-    /** Sends what is left, and the word that this was all. */
+    /**
+ * Sends the last chunk, waits until all chunks are written, and completes the call.
+ */
     void end() throws IOException {
         if (filled > 0) {
             send();
@@ -108,20 +112,20 @@ final class BackupStream extends OutputStream {
             if (!room.tryAcquire(parts, PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 throw new QueryException(
                         QueryException.Reason.OVERLOADED,
-                        "the caller has taken nothing for " + PATIENCE.toSeconds() + " s");
+                        "the client has not read any backup data for " + PATIENCE.toSeconds() + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("this node is ending", e);
+            throw new IOException("this node is shutting down", e);
         }
         if (gone) {
-            throw new IOException("the caller has gone");
+            throw new IOException("the client disconnected");
         }
     }
 
     private void leave() {
         gone = true;
-        // Whoever waits is to look.
+        // Wake a blocked writer so that it sees the cancellation.
         room.release(MOST_UNWRITTEN);
     }
 }

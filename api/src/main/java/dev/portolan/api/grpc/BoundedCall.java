@@ -12,20 +12,20 @@ import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the messages of a gRPC call before Vert.x buffers them. Vert.x runs a handler for every
- * message, even of a unary call. A call beyond its bounds is reset with ENHANCE_YOUR_CALM, which
- * clients report as RESOURCE_EXHAUSTED. Confined to the event loop.
- *
- * @see <a href="https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md">gRPC over
- *     HTTP/2</a>
+ * A request wrapper that limits the bytes and messages of a gRPC call before Vert.x buffers them. This is needed because Vert.x runs the handler for every message, even in a unary call. A call that exceeds a limit is reset with ENHANCE_YOUR_CALM, which clients report as RESOURCE_EXHAUSTED. Confined to the event loop.
+ * @see <a href="https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md">gRPC over HTTP/2</a>
  */
 final class BoundedCall extends HttpServerRequestWrapper {
     private static final int ENHANCE_YOUR_CALM = 0xb;
 
-    /** A flag byte and a length of four bytes. */
+    /**
+ * The size of the gRPC message prefix: a compression flag and a four-byte length.
+ */
     private static final int PREFIX_BYTES = 5;
 
-    /** Reflection answers without back pressure, so each question reserves room for its answer. */
+    /**
+ * The reflection service ignores back pressure, so each request reserves memory for its response.
+ */
     private static final int REFLECTION_ANSWER_BYTES = 64 * 1024;
 
     private final RequestPermit permit;

@@ -25,7 +25,9 @@ final class CallAdmission {
         this.flow = flow;
     }
 
-    /** Passes the call on to {@code next}, or refuses it. */
+    /**
+ * Passes the call to {@code next}, or rejects it.
+ */
     void admit(
             HttpServerRequest request,
             Identity caller,

@@ -12,7 +12,9 @@ final class CallAudit {
 
     private CallAudit() {}
 
-    /** Follows a call to its end. A streaming call is also logged when its response starts. */
+    /**
+ * Registers handlers that log the end of a call, and the start of the response for a watch.
+ */
     static void follow(HttpServerRequest request, RequestAudit audit) {
         HttpServerResponse response = request.response();
         String path = String.valueOf(request.path());

@@ -21,7 +21,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Carries out calls on virtual threads, and answers each on its own context. */
+/**
+ * Runs blocking gRPC handlers off the event loop under flow control, and writes each response on its call's Vert.x context.
+ */
 final class CallThreads {
     private static final Logger LOG = LoggerFactory.getLogger(CallThreads.class);
 
@@ -37,7 +39,9 @@ final class CallThreads {
         this.threads = threads;
     }
 
-    /** The work of one unary call. */
+    /**
+ * The blocking handler of a unary call, with request type {@code Q} and response type {@code A}.
+ */
     interface Work<Q, A> {
         A answer(Q request, Identity identity);
     }
@@ -47,11 +51,14 @@ final class CallThreads {
         return callers.caller(call);
     }
 
-    /** To be called on the call's own context, as is what follows. */
+    /**
+ * Serves a unary call. Like {@link #run} and {@link #watch}, this must be called on the call's Vert.x context.
+ */
     <Q extends MessageLite, A extends MessageLite> void unary(
             GrpcServerRequest<Q, A> call, Work<Q, A> work) {
         Context context = vertx.getOrCreateContext();
-        // First, so that a token that expires in between fails the call instead of hiding its user.
+        // Resolve the audit identity first: a token that expires between these two lines then fails
+        // the call instead of producing events without a user.
         WriteAudit audit = callers.writeAudit(call);
         Identity identity = caller(call);
         call.handler(request ->
@@ -125,7 +132,9 @@ final class CallThreads {
                         }));
     }
 
-    /** Work has a permit of its own, because it outlives a call that the client cancels. */
+    /**
+ * Opens a separate permit for the handler, which keeps running after the client cancels the call.
+ */
     private Optional<RequestPermit> open(GrpcServerRequest<?, ?> call, Identity identity) {
         Optional<RequestPermit> permit =
                 flow.open(identity, call.connection().remoteAddress().host());
@@ -157,7 +166,9 @@ final class CallThreads {
         }
     }
 
-    /** Ends a call with the status of a failure. Any thread. */
+    /**
+ * Ends a call with the status for a failure. Safe to call from any thread.
+ */
     static void fail(Context context, GrpcServerRequest<?, ?> call, RuntimeException failure) {
         context.runOnContext(_ ->
                 write(() -> {
@@ -166,7 +177,9 @@ final class CallThreads {
                 }));
     }
 
-    /** Writes on the call's context. Fails if the call was cancelled or its deadline has passed. */
+    /**
+ * Runs a write, which must happen on the call's context. Returns a failed future if the call was cancelled or its deadline has passed.
+ */
     static Future<Void> write(Supplier<Future<Void>> write) {
         try {
             return write.get();

@@ -22,7 +22,9 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Authenticates and audits gRPC calls, and checks impersonation. Health is open to everybody. */
+/**
+ * The first handler of every gRPC call: authenticates it, starts its audit record, and authorizes impersonation. Health checks need no credentials.
+ */
 final class Callers implements Handler<HttpServerRequest> {
     private static final String HEALTH = "/grpc.health.v1.Health/";
     private static final String AUTHORIZATION = "authorization";
@@ -70,7 +72,9 @@ final class Callers implements Handler<HttpServerRequest> {
         }
     }
 
-    /** Checks off the event loop, since tenants control how many bindings there are to read. */
+    /**
+ * Authorizes impersonation on a worker thread, because tenants control how many bindings must be read.
+ */
     private void checkImpersonation(HttpServerRequest request, Identity caller) {
         Optional<Identity> wanted;
         try {
@@ -117,7 +121,7 @@ final class Callers implements Handler<HttpServerRequest> {
                     .map(Identity::authenticated)
                     .orElse(known.identity());
         }
-        throw new QueryException(QueryException.Reason.FORBIDDEN, "the token is no longer known");
+        throw new QueryException(QueryException.Reason.FORBIDDEN, "the token is no longer valid");
     }
 
     WriteAudit writeAudit(GrpcServerRequest<?, ?> call) {

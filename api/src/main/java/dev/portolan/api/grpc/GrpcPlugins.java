@@ -31,12 +31,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Asks plug-ins over gRPC, and keeps a connection to each. */
+/**
+ * The gRPC client for external placement plugins. Keeps one connection per plugin. A timeout or error is logged and returned as a response without cluster results.
+ */
 public final class GrpcPlugins implements PluginCaller, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPlugins.class);
     private static final long CLOSE_SECONDS = 5;
 
-    /** Answers are stored in Placements. The gRPC client also limits a message to 256 KiB. */
+    /**
+ * Bounds a response, because it is stored in the Placement. The gRPC client also limits a message to 256 KiB.
+ */
     private static final int MAX_JUDGEMENTS = 2_000;
 
     private final Vertx vertx = Vertx.vertx();
@@ -53,7 +57,7 @@ public final class GrpcPlugins implements PluginCaller, AutoCloseable {
                 return fault(
                         plugin,
                         now,
-                        "its answer has %d entries; at most %d are allowed"
+                        "the response has %d entries; at most %d are allowed"
                                 .formatted(response.getClustersCount(), MAX_JUDGEMENTS));
             }
             return new PluginOpinion(
@@ -68,11 +72,11 @@ public final class GrpcPlugins implements PluginCaller, AutoCloseable {
                             .toList(),
                     "");
         } catch (TimeoutException e) {
-            return fault(plugin, now, "no answer within " + plugin.spec().timeout());
+            return fault(plugin, now, "no response within " + plugin.spec().timeout());
         } catch (ExecutionException e) {
             return fault(plugin, now, String.valueOf(e.getCause()));
         } catch (IllegalArgumentException e) {
-            return fault(plugin, now, "its answer makes no sense: " + e.getMessage());
+            return fault(plugin, now, "invalid response: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return fault(plugin, now, "interrupted");
@@ -90,7 +94,7 @@ public final class GrpcPlugins implements PluginCaller, AutoCloseable {
         return clients.computeIfAbsent(plugin.spec(), this::client)
                 .request(server, PlacementPluginGrpcClient.Judge)
                 .compose(call -> {
-                    // Without this, every call that a plug-in leaves unanswered would stay open.
+                    // Cancel calls that the plugin never answers, or they would stay open.
                     long timer =
                             vertx.setTimer(
                                     2 * plugin.spec().timeout().toMillis(), _ -> call.cancel());

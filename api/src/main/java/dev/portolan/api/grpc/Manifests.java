@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Manifests that callers send: read, checked and stored as kubectl's are. Safe for many threads.
+ * Runs manifests from gRPC calls through the Kubernetes API's write path, so they get the same authorization, validation and admission as a server-side apply from kubectl. Thread-safe.
  */
 final class Manifests {
     static final String MANAGER = "portolan-grpc";
@@ -45,8 +45,9 @@ final class Manifests {
     }
 
     /**
-     * @throws QueryException when there is no such kind
-     */
+ * Looks up a served kind.
+ * @throws QueryException if the kind is not served
+ */
     ServedKind kind(String apiVersion, String kind) {
         return kinds.byKind(apiVersion, kind)
                 .orElseThrow(() ->
@@ -55,10 +56,12 @@ final class Manifests {
                                 "no kind " + kind + " is served in \"" + apiVersion + "\""));
     }
 
-    /** The object as it would be stored; {@code object} is used up. */
+    /**
+ * Returns the object as it would be stored. May modify {@code object}.
+ */
     Document rehearse(ObjectNode object, Identity caller) {
         Target target = target(object, caller, MANAGER, true);
-        // Checked first, so that the refusal does not reveal whether the object exists.
+        // Authorize first, so that the error does not reveal whether the object exists.
         require(caller, "patch", target.key());
         return store.get(target.key(), ReadLevel.LOCAL).isPresent()
                 ? apply(target)
@@ -66,8 +69,9 @@ final class Manifests {
     }
 
     /**
-     * @throws QueryException when the caller may not
-     */
+ * Checks an RBAC permission.
+ * @throws QueryException if the caller lacks it
+ */
     void require(Identity caller, Attempt attempt) {
         try {
             permissions.require(caller, attempt);
@@ -77,14 +81,15 @@ final class Manifests {
     }
 
     /**
-     * The same for one object: before anything is said of it.
-     *
-     * @param verb {@code patch}, {@code delete}…
-     */
+ * Checks an RBAC verb on one object. Call this before revealing anything about the object, including its existence.
+ */
     void require(Identity caller, String verb, ResourceKey key) {
         require(caller, Attempt.OnResource.of(verb, key.type(), key.namespace()).named(key.name()));
     }
 
+/**
+ * Executes and audits a Kubernetes API request, and returns the response body.
+ */
     Document apply(Target target) {
         return refusable(() ->
                 Document.parse(
@@ -104,7 +109,9 @@ final class Manifests {
         return new QueryException(reason(e.failure().code()), e.failure().message());
     }
 
-    /** To apply the object as kubectl does, or to check it only. */
+    /**
+ * Builds a forced server-side apply request for the object.
+ */
     Target target(ObjectNode object, Identity caller, String manager, boolean dryRun) {
         ServedKind kind = kind(object.path("apiVersion").asText(), object.path("kind").asText());
         String name = object.path("metadata").path("name").asText();
@@ -147,8 +154,9 @@ final class Manifests {
     }
 
     /**
-     * @throws QueryException when it is not one object
-     */
+ * Parses a YAML or JSON manifest.
+ * @throws QueryException if it is not exactly one object
+ */
     static ObjectNode parse(String manifest) {
         try {
             return Bodies.yamlObject(manifest.getBytes(StandardCharsets.UTF_8));

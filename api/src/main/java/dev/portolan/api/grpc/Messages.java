@@ -27,18 +27,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The model as messages, and back. */
+/**
+ * Conversions between the placement model and the protobuf messages of {@code PlacementService}.
+ */
 final class Messages {
     private Messages() {}
 
     /**
-     * @throws QueryException when a part is missing
-     */
+ * Converts a workload reference to the model.
+ * @throws QueryException if the kind or name is missing
+ */
     static WorkloadRef reference(WorkloadReference message) {
         if (message.getKind().isEmpty() || message.getName().isEmpty()) {
             throw new QueryException(
                     QueryException.Reason.INVALID,
-                    "a workload needs kind and name, as Deployment frontend");
+                    "a workload reference needs a kind and a name, such as Deployment frontend");
         }
         return new WorkloadRef(
                 message.getApiVersion(),
@@ -48,8 +51,9 @@ final class Messages {
     }
 
     /**
-     * @throws QueryException when it is no name
-     */
+ * Parses a cluster name.
+ * @throws QueryException if the name is invalid
+ */
     static ClusterName cluster(String name) {
         try {
             return new ClusterName(name);
@@ -74,8 +78,9 @@ final class Messages {
     }
 
     /**
-     * @param verdicts those of the plan that are asked for
-     */
+ * Converts a plan.
+ * @param verdicts the subset of the plan's verdicts to include
+ */
     static PlacementDecision decision(Plan plan, List<Verdict> verdicts) {
         PlacementDecision.Builder decision =
                 PlacementDecision.newBuilder()
@@ -114,8 +119,9 @@ final class Messages {
     }
 
     /**
-     * @throws QueryException when a part is missing
-     */
+ * Converts a what-if hypothesis to the model.
+ * @throws QueryException if a required field is missing
+ */
     static WhatIf.Supposition supposition(
             Supposition message,
             Function<String, Document> parser,
@@ -132,11 +138,13 @@ final class Messages {
             case APPLIED_MANIFEST -> applying.apply(message.getAppliedManifest());
             case WHAT_NOT_SET ->
                     throw new QueryException(
-                            QueryException.Reason.INVALID, "a supposition supposes nothing");
+                            QueryException.Reason.INVALID, "a supposition is empty; set one of its fields");
         };
     }
 
-    /** Of a workload that is supposed; the change says nothing where it stays as it is. */
+    /**
+ * Converts the what-if result for one workload. If its placement would not change, only the workload reference is set.
+ */
     static PlacementDecision decision(WorkloadRef workload, Optional<WhatIf.Change> change) {
         PlacementDecision.Builder decision =
                 PlacementDecision.newBuilder().setWorkload(reference(workload));

@@ -2,7 +2,9 @@ package dev.portolan.api.grpc;
 
 import dev.portolan.model.placement.Plan;
 
-/** Not every replica has a place, and the caller wants all or none; nothing was stored. */
+/**
+ * Thrown when an all-or-nothing request cannot place every replica. Nothing has been stored.
+ */
 public final class NoRoomException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -10,7 +12,7 @@ public final class NoRoomException extends RuntimeException {
 
     public NoRoomException(Plan plan) {
         super(
-                "%d of %d replicas of %s would find no place: %s"
+                "%d of %d replicas of %s cannot be placed: %s"
                         .formatted(
                                 plan.unplaced(),
                                 plan.workload().replicas(),
@@ -19,7 +21,9 @@ public final class NoRoomException extends RuntimeException {
         this.plan = plan;
     }
 
-    /** What would be in force, with a verdict on every cluster. */
+    /**
+ * Returns the partial plan, with a verdict for every cluster.
+ */
     Plan plan() {
         return plan;
     }

@@ -27,7 +27,9 @@ import org.slf4j.LoggerFactory;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The calls of {@code NodeService}. Who may change the cluster's nodes can end it. */
+/**
+ * The gRPC {@code NodeService}, which lists control nodes, changes membership and transfers leadership. Every call requires {@code system:masters}, because a membership change can take down the control cluster.
+ */
 final class NodeGrpcService implements Service {
     private static final Logger LOG = LoggerFactory.getLogger(NodeGrpcService.class);
 

@@ -10,20 +10,24 @@ import dev.portolan.model.control.NodeName;
 
 import java.util.function.Supplier;
 
-/** The control cluster's nodes as messages, and back. */
+/**
+ * Conversions between the control cluster model and the protobuf messages of {@code NodeService}.
+ */
 final class NodeMessages {
     private NodeMessages() {}
 
     /**
-     * @throws QueryException when it is none
-     */
+ * Parses a node name.
+ * @throws QueryException if the name is invalid
+ */
     static NodeName name(String text) {
         return valid(() -> new NodeName(text));
     }
 
     /**
-     * @throws QueryException when a part is missing or wrong
-     */
+ * Returns the address of the node to add.
+ * @throws QueryException if the name, host or port is missing or invalid
+ */
     static NodeAddress address(AddNodeRequest request) {
         NodeName name = name(request.getName());
         return valid(() -> new NodeAddress(name, request.getHost(), request.getPort()));

@@ -28,7 +28,9 @@ import io.vertx.grpc.server.Service;
 
 import java.util.Optional;
 
-/** The calls of {@code PlacementService}. */
+/**
+ * The gRPC {@code PlacementService}. Binds each method to {@link PlacementQueries} and converts the messages.
+ */
 final class PlacementGrpcService implements Service {
     private final Vertx vertx;
     private final PlacementQueries queries;
@@ -95,7 +97,7 @@ final class PlacementGrpcService implements Service {
                     case WHAT_NOT_SET ->
                             throw new QueryException(
                                     QueryException.Reason.INVALID,
-                                    "give either a manifest or a workload");
+                                    "set either manifest or workload");
                 };
         return PlaceResponse.newBuilder()
                 .setDecision(decision)

@@ -23,80 +23,96 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.util.Optional;
 
 /**
- * What the gRPC service asks of the federation. Blocking; safe for use by many threads. Every call
- * throws {@link QueryException} when the answer is no, and {@link
- * dev.portolan.model.resource.StoreException} when there is none.
+ * The operations behind the gRPC {@code PlacementService}. Methods block and are thread-safe. They throw {@link QueryException} if the request is rejected, and {@link dev.portolan.model.resource.StoreException} if the store cannot serve it.
  */
 public interface PlacementQueries {
-    /** Where a manifest would go; nothing is written. */
+    /**
+ * Schedules a manifest as a dry run.
+ */
     Plan preview(String manifest, Identity caller);
 
-    /** Where a stored object would go if it were decided now; nothing is written. */
+    /**
+ * Schedules a stored workload against the current state as a dry run.
+ */
     Plan preview(WorkloadRef workload, Identity caller);
 
     /**
-     * Stores the object of a manifest and returns the decision that is in force then.
-     *
-     * @param whole store it only where all its replicas have a place
-     * @throws NoRoomException where they do not
-     */
+ * Applies a manifest and returns the resulting placement.
+ * @param whole if true, stores the object only if a dry run places all its replicas
+ * @throws NoRoomException if {@code whole} is set and some replicas cannot be placed
+ */
     Placement place(String manifest, boolean whole, Identity caller);
 
-    /** Stores several objects, which are placed together, or says what that would be. */
+    /**
+ * Applies several manifests and places them together, optionally as a dry run.
+ */
     PlaceBatchResponse placeBatch(PlaceBatchRequest request, Identity caller);
 
-    /** Places an object that is not to run yet. */
+    /**
+ * Reserves capacity for a workload without running it.
+ */
     ReserveResponse reserve(ReserveRequest request, Identity caller);
 
-    /** Removes an object that does not run yet. */
+    /**
+ * Releases a reservation by deleting the reserved workload.
+ */
     ReleaseResponse release(ReleaseRequest request, Identity caller);
 
-    /** The decision in force. */
+    /**
+ * Returns the current placement of a workload.
+ */
     Placement find(WorkloadRef workload, Identity caller);
 
     /**
-     * A decision with all that was found out for it.
-     *
-     * @param at a revision at which it was in force; empty for the one in force now
-     */
+ * Returns a placement with the filter and score results that led to it.
+ * @param at the revision at which to read the placement; empty for the current one
+ */
     Explanation explain(WorkloadRef workload, Optional<Revision> at, Identity caller);
 
     /**
-     * @param placement its verdicts are on every cluster, unless {@code expired}
-     * @param expired whether the history does not reach back to it
-     */
+ * The result of {@link #explain}.
+ * @param placement the placement, with a verdict for every cluster unless {@code expired} is set
+ * @param expired true if the state on which the decision was based is no longer retained
+ */
     record Explanation(Placement placement, boolean expired) {}
 
-    /** What would be placed otherwise; nothing is written. */
+    /**
+ * Returns the placements that would change under the given hypotheses. Writes nothing.
+ */
     WhatIfResponse suppose(WhatIfRequest request, Identity caller);
 
     /**
-     * Has all work leave a cluster, or lets it come again.
-     *
-     * @return the revision from which on decisions heed it
-     */
+ * Starts draining a member cluster, or makes it schedulable again if {@code undo} is set.
+ * @return the revision from which scheduling takes the change into account
+ */
     Revision drain(ClusterName cluster, boolean undo, Identity caller);
 
-    /** What would be moved, or the Rebalance that moves it. */
+    /**
+ * Creates a Rebalance object, or returns the proposed moves for a dry run.
+ */
     RebalanceResponse rebalance(RebalanceRequest request, Identity caller);
 
     /**
-     * Tells of every decision that is put in force.
-     *
-     * @param namespace one, or {@link Namespace#NONE} for all
-     * @param from after which revision; empty to begin with the decisions that are in force
-     */
+ * Subscribes to committed placement decisions.
+ * @param namespace the namespace to watch, or {@link Namespace#NONE} for all
+ * @param from the revision to resume after; empty to receive the current placements first
+ */
     Subscription watch(
             Namespace namespace, Optional<Revision> from, Watcher watcher, Identity caller);
 
-    /** Receives decisions, in their order, from one thread at a time. */
+    /**
+ * A listener for placement decisions. Calls arrive in order, from one thread at a time.
+ */
     interface Watcher {
         /**
-         * @param removed whether the placement is gone
-         */
+ * Receives a new or changed placement.
+ * @param removed true if the placement was deleted
+ */
         void onDecision(Document placement, boolean removed, Revision revision);
 
-        /** Nothing follows. */
+        /**
+ * Reports that the watch has ended. No further calls follow.
+ */
         void onEnd(RuntimeException reason);
     }
 }

@@ -26,8 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Serves the gRPC APIs (placements, copies of the state, the control cluster's nodes, backups) over
- * TLS (HTTP/2), with health for everybody and reflection for known callers.
+ * The gRPC server for the placement, replica, node and backup services, over HTTP/2 with TLS. Health checks are public; reflection requires authentication.
  */
 public final class PlacementServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementServer.class);
@@ -39,12 +38,11 @@ public final class PlacementServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server and returns when it listens. Not to be called on an event loop.
-     *
-     * @param store what copies are made of
-     * @param isReady what health answers; must not block
-     * @throws ApiServerException when it cannot listen
-     */
+ * Starts a server and blocks until it is listening. Do not call this on an event loop.
+ * @param store the source of RBAC objects and of the state that {@code ReplicaService} streams
+ * @param isReady supplies the health status; must not block
+ * @throws ApiServerException if the port cannot be opened
+ */
     public static PlacementServer start(
             Vertx vertx,
             Endpoint endpoint,
@@ -101,12 +99,16 @@ public final class PlacementServer implements AutoCloseable {
         return new PlacementServer(listener);
     }
 
-    /** The port it listens on. */
+    /**
+ * Returns the bound port.
+ */
     public int port() {
         return listener.port();
     }
 
-    /** Ends the calls under way and returns when the port is free. */
+    /**
+ * Ends the calls in flight and blocks until the port is released.
+ */
     @Override
     public void close() {
         listener.close();

@@ -5,7 +5,9 @@ import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Revision;
 
-/** One watcher's stream of decisions. */
+/**
+ * Forwards placement decisions to the response stream of one {@code WatchPlacements} call.
+ */
 final class PlacementStream implements PlacementQueries.Watcher {
     private final WatchCall<WatchPlacementsResponse> answers;
 

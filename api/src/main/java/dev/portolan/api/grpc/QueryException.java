@@ -1,28 +1,48 @@
 package dev.portolan.api.grpc;
 
-/** The answer to a query is no; the message says why, for the caller. */
+/**
+ * Thrown to reject a gRPC call. The message is sent to the client, and the reason determines the status code.
+ */
 public final class QueryException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What the caller may conclude. */
+    /**
+ * The category of the error. {@link Statuses} maps it to a gRPC status code.
+ */
     public enum Reason {
-        /** What was sent cannot be read, or the checks refuse it. */
+        /**
+ * The request is malformed, or fails validation or admission.
+ */
         INVALID,
-        /** There is no such object. */
+        /**
+ * The object does not exist.
+ */
         NOT_FOUND,
-        /** There is one already. */
+        /**
+ * The object already exists.
+ */
         EXISTS,
         /** No policy selects the object. */
         NOT_SELECTED,
-        /** The caller may not do that. */
+        /**
+ * The caller lacks a required permission.
+ */
         FORBIDDEN,
-        /** Somebody else changed the object at the same time. */
+        /**
+ * The request conflicts with the current state or a concurrent change.
+ */
         CONFLICT,
-        /** The control cluster would be worse off. */
+        /**
+ * The membership change would endanger the control cluster.
+ */
         UNSAFE,
-        /** No decision was made in time; what was asked for may still happen. */
+        /**
+ * The scheduler did not decide in time. The request may still take effect.
+ */
         UNDECIDED,
-        /** The caller has fallen behind, or there are too many. */
+        /**
+ * The client reads too slowly, or too many calls are in flight.
+ */
         OVERLOADED
     }
 

@@ -35,11 +35,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The call of {@code ReplicaService}: a part of the state, and what becomes of it. */
+/**
+ * The gRPC {@code ReplicaService}. Streams a snapshot of the requested resource types followed by every change, so that a client such as a DNS resolver can keep a local copy.
+ */
 final class ReplicaGrpcService implements Service {
     private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(5);
 
-    /** Below what a message may have. */
+    /**
+ * Keeps batches below the gRPC message size limit.
+ */
     private static final int MOST_BYTES = 128 * 1024;
 
     private final Vertx vertx;
@@ -86,7 +90,7 @@ final class ReplicaGrpcService implements Service {
                         .distinct()
                         .toList();
         if (types.isEmpty()) {
-            throw new QueryException(QueryException.Reason.INVALID, "name the types to follow");
+            throw new QueryException(QueryException.Reason.INVALID, "types must name at least one resource type");
         }
         for (ResourceType type : types) {
             try {
@@ -108,13 +112,15 @@ final class ReplicaGrpcService implements Service {
                     if (answers.isEnded()) {
                         vertx.cancelTimer(timer);
                     } else {
-                        // It may have to wait for others.
+                        // Sending can block on flow control, so leave the event loop.
                         Thread.startVirtualThread(() -> changes.sayWhereWeAre(!store.hasQuorum()));
                     }
                 });
     }
 
-    /** Puts changes into messages that are not too large. */
+    /**
+ * Groups object changes into responses of bounded size.
+ */
     private static final class Changes implements WatchListener {
         private final WatchCall<FollowResponse> answers;
         private final List<ObjectChange> waiting = new ArrayList<>();
@@ -150,7 +156,9 @@ final class ReplicaGrpcService implements Service {
                             .build());
         }
 
-        /** Sends what waits, as everything up to a revision. */
+        /**
+ * Sends the pending changes and marks the stream as complete up to {@code revision}.
+ */
         void flush(Revision revision) {
             write(revision);
             sent.set(revision.value());

@@ -22,11 +22,12 @@ import dev.portolan.model.resource.Revision;
 import java.util.Optional;
 
 /**
- * Placed work that is moved on demand: off a cluster that is drained, or about the fleet to balance
- * it. Safe for use by many threads.
+ * The Drain and Rebalance calls, which move placed workloads on request. Both only write an object; the leader's controllers carry out the moves. Thread-safe.
  */
 final class Rescheduling {
-    /** Owns the taint of a drained cluster, and nothing else. */
+    /**
+ * The server-side apply field manager that owns only the drain taint.
+ */
     private static final String DRAINING = "portolan-drain";
 
     private final ResourceStore store;
@@ -40,10 +41,9 @@ final class Rescheduling {
     }
 
     /**
-     * Has all work leave a cluster, or lets it come again.
-     *
-     * @return the revision from which on decisions heed it
-     */
+ * Adds the drain taint to a member cluster, or removes it if {@code undo} is set.
+ * @return the revision from which scheduling takes the change into account
+ */
     Revision drain(ClusterName cluster, boolean undo, Identity caller) {
         ResourceKey key = MemberCluster.key(cluster);
         manifests.require(caller, "patch", key);
@@ -66,22 +66,23 @@ final class Rescheduling {
                     .putArray("taints")
                     .add(Json.tree(new Taint(Taint.DRAINED, "", Taint.Effect.NoExecute)));
         }
-        // Whoever applies an object without what he has applied before takes that away.
+        // For an undo, server-side apply removes the taint because its field manager now omits it.
         Document applied = manifests.apply(manifests.target(object, caller, DRAINING, false));
         return Revision.parse(applied.text("metadata", "resourceVersion"));
     }
 
     /**
-     * What would be moved; nothing is written. The caller may see all placements: that is checked
-     * before.
-     */
+ * Returns the proposed moves without writing. The user must already be authorized to list all placements.
+ */
     RebalanceResponse propose(RebalanceRequest request) {
         Rebalance.Spec spec =
                 new Rebalance.Spec(request.getReplicas(), request.getWaves(), Optional.empty());
         return Messages.proposal(moves.propose(new Budget(spec.replicas(), spec.waves())));
     }
 
-    /** Stores the Rebalance that moves it. */
+    /**
+ * Creates a Rebalance object and returns its name.
+ */
     RebalanceResponse rebalance(RebalanceRequest request, Identity caller) {
         ObjectNode object = object(Rebalance.KIND, "by-hand-" + store.revision());
         ObjectNode spec = object.putObject("spec");

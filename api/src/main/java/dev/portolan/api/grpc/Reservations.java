@@ -24,9 +24,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 
-/** Room that is held for workloads which do not run yet. Safe for use by many threads. */
+/**
+ * The Reserve and Release calls. A reservation is a stored workload with an expiry annotation: it holds capacity but does not run. Thread-safe.
+ */
 final class Reservations {
-    /** Seconds that room is held where nobody says for how long. */
     private static final long RESERVED = 300;
 
     private static final long LONGEST_RESERVED = 86_400;
@@ -41,7 +42,9 @@ final class Reservations {
         this.manifests = manifests;
     }
 
-    /** How an object is stored and placed. */
+    /**
+ * Applies and places a manifest; see {@link PlacementQueries#place}.
+ */
     interface Placer {
         Placement place(String manifest, boolean whole, Identity caller);
     }
@@ -50,7 +53,7 @@ final class Reservations {
         long seconds = request.getSeconds() == 0 ? RESERVED : request.getSeconds();
         if (seconds > LONGEST_RESERVED) {
             throw new QueryException(
-                    QueryException.Reason.INVALID, "room is reserved for a day at most");
+                    QueryException.Reason.INVALID, "a reservation can last at most one day");
         }
         ObjectNode object = Manifests.parse(request.getManifest());
         Target plain = manifests.target(object, caller, Manifests.MANAGER, true);
@@ -58,7 +61,7 @@ final class Reservations {
         if (store.get(plain.key(), ReadLevel.LINEARIZABLE)
                 .filter(known -> Reservation.until(known.content()).isEmpty())
                 .isPresent()) {
-            throw new QueryException(QueryException.Reason.CONFLICT, plain.key() + " runs already");
+            throw new QueryException(QueryException.Reason.CONFLICT, plain.key() + " already exists and is not a reservation");
         }
         Instant until = clock.instant().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
         object.withObject("/metadata")
@@ -78,7 +81,7 @@ final class Reservations {
         Optional<StoredObject> stored = store.get(key, ReadLevel.LINEARIZABLE);
         if (stored.filter(object -> Reservation.until(object.content()).isPresent()).isEmpty()) {
             throw new QueryException(
-                    QueryException.Reason.NOT_FOUND, "no room is reserved for " + key);
+                    QueryException.Reason.NOT_FOUND, "there is no reservation for " + key);
         }
         Target target =
                 new Target(

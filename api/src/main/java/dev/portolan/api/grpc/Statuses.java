@@ -17,11 +17,15 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Base64;
 
-/** What failures are to a gRPC client: a code of the standard and a sentence. */
+/**
+ * Maps exceptions to gRPC status codes, messages and trailers.
+ */
 final class Statuses {
     private static final Logger LOG = LoggerFactory.getLogger(Statuses.class);
 
-    /** The trailer that clients of gRPC know the details by: a google.rpc.Status. */
+    /**
+ * The standard trailer for error details. Its value is a serialized {@code google.rpc.Status}.
+ */
     private static final String DETAILS = "grpc-status-details-bin";
 
     /** Clients accept 8 KiB of trailers, and the message is percent-encoded. */
@@ -29,7 +33,9 @@ final class Statuses {
 
     private Statuses() {}
 
-    /** Ends a call with the status of a failure; to be called on the call's own context. */
+    /**
+ * Ends a call with the status for a failure. Must be called on the call's Vert.x context.
+ */
     static void end(GrpcServerResponse<?, ?> response, Throwable failure) {
         GrpcStatus status = of(failure);
         if (failure instanceof NoRoomException noRoom) {
@@ -40,7 +46,7 @@ final class Statuses {
         }
         if (status == GrpcStatus.INTERNAL) {
             LOG.error("event=grpc_call_failed", failure);
-            response.statusMessage("an error of the server; its log says more");
+            response.statusMessage("internal server error; see the server log");
         } else {
             response.statusMessage(
                     Failure.abbreviate(String.valueOf(failure.getMessage()), MAX_MESSAGE_LENGTH));

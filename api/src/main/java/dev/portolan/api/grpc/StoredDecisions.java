@@ -24,8 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The placing loop's decisions as the store has them: found, watched and waited for, whoever asks.
- * Safe for use by many threads.
+ * Reads, watches and waits for the Placement objects that the scheduler writes. Performs no authorization. Thread-safe.
  */
 final class StoredDecisions {
     private static final Duration DECISION = Duration.ofSeconds(5);
@@ -36,21 +35,25 @@ final class StoredDecisions {
         this.store = store;
     }
 
-    /** The one in force, if any is. */
+    /**
+ * Returns the current placement, using a linearizable read.
+ */
     Optional<Placement> current(ResourceKey key) {
         return store.get(key, ReadLevel.LINEARIZABLE).map(found -> Placement.read(found.content()));
     }
 
     /**
-     * @throws QueryException when none is in force
-     */
+ * Returns a workload's current placement.
+ * @throws QueryException if it has none
+ */
     Placement find(WorkloadRef workload) {
         return current(Placement.key(workload)).orElseThrow(() -> notPlaced(workload, ""));
     }
 
     /**
-     * @throws QueryException when none was in force at that revision
-     */
+ * Returns a workload's placement at a past revision.
+ * @throws QueryException if it had none
+ */
     Placement find(WorkloadRef workload, Revision at) {
         ResourceKey key = Placement.key(workload);
         return store.listAt(ResourceType.PLACEMENTS, key.namespace(), at).items().stream()
@@ -71,9 +74,9 @@ final class StoredDecisions {
     }
 
     /**
-     * Waits for a decision on this state of the object; one that stands as it was is not written
-     * again.
-     */
+ * Waits for a decision based on the given workload revision or a later one. On timeout, returns the existing placement, because the scheduler does not rewrite an unchanged decision.
+ * @throws QueryException if there is still no placement
+ */
     Placement await(ResourceKey key, Revision object) {
         CountDownLatch decided = new CountDownLatch(1);
         Watcher watcher =
@@ -108,8 +111,9 @@ final class StoredDecisions {
     }
 
     /**
-     * @param from after which revision; empty to begin with the decisions that are in force
-     */
+ * Subscribes to placement decisions.
+ * @param from the revision to resume after; empty to receive the current placements first
+ */
     Subscription watch(Namespace namespace, Optional<Revision> from, Watcher watcher) {
         Revision start = from.orElseGet(() -> sendCurrent(namespace, watcher));
         return store.watch(
@@ -117,9 +121,8 @@ final class StoredDecisions {
     }
 
     /**
-     * Sends the decisions in force, and returns their revision. Only the last one carries it: a
-     * client that resumed there after an earlier one would never get the rest.
-     */
+ * Sends the current placements and returns their revision. Only the last event carries that revision; otherwise a client that resumed after an earlier event would miss the rest.
+ */
     private Revision sendCurrent(Namespace namespace, Watcher watcher) {
         ResourceList list = store.list(ResourceType.PLACEMENTS, namespace, ReadLevel.LINEARIZABLE);
         for (int i = 0; i < list.items().size(); i++) {
@@ -130,7 +133,9 @@ final class StoredDecisions {
         return list.revision();
     }
 
-    /** Passes on changes of decisions, and not what the members report meanwhile. */
+    /**
+ * Forwards changed decisions and drops status updates from member clusters.
+ */
     private record Changes(Watcher watcher) implements WatchListener {
         @Override
         public void onEvents(List<WatchEvent> events) {

@@ -40,8 +40,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * Placements as they are stored, and previews by the placing loop. Manifests pass the same checks
- * as by kubectl: they are applied server-side, as the field manager {@value Manifests#MANAGER}.
+ * The production implementation of {@link PlacementQueries}. Reads placements from the store and asks the scheduler for dry runs. Manifests are written by server-side apply as the field manager {@value Manifests#MANAGER}, so they pass the same checks as with kubectl.
  */
 public final class StoredPlacements implements PlacementQueries {
     private static final int MAX_BATCH = 500;
@@ -113,14 +112,14 @@ public final class StoredPlacements implements PlacementQueries {
     @Override
     public PlaceBatchResponse placeBatch(PlaceBatchRequest request, Identity caller) {
         requireBatchSize(request.getManifestsCount(), "manifests");
-        // The manifests are what the caller is authorized for.
+        // Authorization is per manifest, so an empty batch would run without any check.
         if (request.getManifestsCount() == 0) {
-            throw new QueryException(QueryException.Reason.INVALID, "give at least one manifest");
+            throw new QueryException(QueryException.Reason.INVALID, "manifests must contain at least one entry");
         }
         if (request.getDryRun()) {
             return suppositions.suppose(request, caller);
         }
-        // All are checked before any is stored, and all are there before any is waited for.
+        // Validate all manifests before storing any, and store all before waiting for decisions.
         request.getManifestsList()
                 .forEach(manifest -> manifests.rehearse(Manifests.parse(manifest), caller));
         request.getManifestsList()

@@ -14,8 +14,7 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.util.List;
 
 /**
- * What would be placed otherwise if something were so; nothing is written. Manifests are checked as
- * if they were to be stored. Safe for use by many threads.
+ * The WhatIf call and the dry run of PlaceBatch, which simulate scheduling without writing. Manifests pass the same checks as a real write. Thread-safe.
  */
 final class Suppositions {
     private final WhatIf whatIf;
@@ -27,8 +26,8 @@ final class Suppositions {
     }
 
     /**
-     * What would change in the fleet. The caller may see all placements: that is checked before.
-     */
+ * Returns the placements that would change. The user must already be authorized to list all placements.
+ */
     WhatIfResponse suppose(WhatIfRequest request, Identity caller) {
         try {
             WhatIf.Outcome outcome =
@@ -51,7 +50,9 @@ final class Suppositions {
         }
     }
 
-    /** Where the objects of a batch would go together. */
+    /**
+ * Returns the placements that the manifests of a batch would get if applied together.
+ */
     PlaceBatchResponse suppose(PlaceBatchRequest request, Identity caller) {
         List<WhatIf.Applied> objects =
                 request.getManifestsList().stream()

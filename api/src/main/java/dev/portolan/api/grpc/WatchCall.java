@@ -18,10 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * The answers of one call that watches. They come from the store's thread and are written on the
- * call's context; a client that reads too slowly is ended with the word to resume.
- *
- * @param <A> an answer
+ * The response stream of a gRPC watch. Responses are produced on the store's thread and written on the call's Vert.x context. A client that reads too slowly gets an error that tells it to resume.
+ * @param <A> the response message type
  */
 final class WatchCall<A extends MessageLite> {
     private static final int MOST_UNWRITTEN = 10_000;
@@ -33,7 +31,9 @@ final class WatchCall<A extends MessageLite> {
     private final AtomicBoolean ended = new AtomicBoolean();
     private final AtomicReference<@Nullable Subscription> subscription = new AtomicReference<>();
 
-    /** Whether the head of the response is written; of the call's context alone. */
+    /**
+ * Accessed only on the call's context.
+ */
     private boolean begun;
 
     WatchCall(Context context, GrpcServerRequest<?, A> call, RequestPermit permit) {
@@ -48,7 +48,9 @@ final class WatchCall<A extends MessageLite> {
                 .ifPresent(deadline -> deadline.onSuccess(_ -> close()));
     }
 
-    /** The watch that feeds this call; it is closed with it. */
+    /**
+ * Takes ownership of the subscription that feeds this stream, and sends the response headers.
+ */
     void open(Subscription fed) {
         subscription.set(fed);
         if (ended.get()) {
@@ -66,7 +68,9 @@ final class WatchCall<A extends MessageLite> {
         return ended.get();
     }
 
-    /** Builds and sends an answer. Blocks while the caller has too much unread output. */
+    /**
+ * Builds and sends a response. Blocks while the user has too much unread output.
+ */
     void write(Supplier<A> answer) {
         if (ended.get()) {
             return;
@@ -116,8 +120,8 @@ final class WatchCall<A extends MessageLite> {
     }
 
     /**
-     * @return whether this was the first to end it
-     */
+ * Releases the subscription and the permit. Returns true on the first call only.
+ */
     private boolean close() {
         boolean first = ended.compareAndSet(false, true);
         unsubscribe();

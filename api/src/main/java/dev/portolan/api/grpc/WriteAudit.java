@@ -29,7 +29,9 @@ record WriteAudit(
         return ScopedValue.where(CURRENT, this).call(work::get);
     }
 
-    /** Carries out a write, and logs it for the current call unless it is a dry run. */
+    /**
+ * Executes a write, and logs it for the current call unless it is a dry run.
+ */
     static Answer.Whole logged(Target target, Supplier<Answer.Whole> write) {
         RequestAudit audit =
                 CURRENT.isBound() && !target.isDryRun()
@@ -44,7 +46,7 @@ record WriteAudit(
             audit.completed(e.failure().toAnswer());
             throw e;
         } finally {
-            audit.completed(500); // counts only if no answer was recorded
+            audit.completed(500); // No effect if a response was already recorded.
         }
     }
 

@@ -1,8 +1,5 @@
 /**
- * The gRPC APIs: {@code portolan.placement.v1}, place, explain and watch for programs; {@code
- * portolan.nodes.v1} and {@code portolan.backup.v1}, the control cluster's nodes and its backups
- * for operators; with the standard health and reflection services, over TLS and with the same
- * callers as the Kubernetes API.
+ * The gRPC APIs: placement ({@code portolan.placement.v1}), state streaming ({@code portolan.replica.v1}), control cluster membership ({@code portolan.nodes.v1}) and backups ({@code portolan.backup.v1}), plus the standard health and reflection services. They use TLS and the same authentication as the Kubernetes API. Start with {@code GrpcApiServer}.
  */
 @NullMarked
 package dev.portolan.api.grpc;

@@ -34,13 +34,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Answers the requests of one API server: finds what a path means and hands it on. Blocking, for
- * virtual threads; safe for use by many of them.
+ * The router of the Kubernetes API: it applies impersonation and passes each request to the handler for its path.
+ * 
+ * <p>Thread-safe. Calls block, so make them on virtual threads.
  */
 public final class KubernetesApi {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesApi.class);
 
-    /** What a caller who has not said who it is may see. */
+    /**
+ * Paths that need no authentication.
+ */
     private static final Set<String> OPEN_PATHS =
             Set.of("/version", "/healthz", "/livez", "/readyz");
 
@@ -56,8 +59,9 @@ public final class KubernetesApi {
     private final Reviews reviews;
 
     /**
-     * @param routes paths beside those of Kubernetes
-     */
+ * Creates the router.
+ * @param routes additional paths outside the Kubernetes API
+ */
     public KubernetesApi(
             KindRegistry kinds,
             ResourceStore store,
@@ -80,16 +84,17 @@ public final class KubernetesApi {
                         .toList();
     }
 
-    /** The answer to a request; every refusal and every fault is one too. */
+    /**
+ * Handles a request. Errors are returned as Status responses, not thrown.
+ */
     public Answer handle(ApiRequest request) {
         return handle(request, Optional.empty());
     }
 
     /**
-     * The same.
-     *
-     * @param acting whom the caller wants to be taken for
-     */
+ * Handles a request that may impersonate another user.
+ * @param acting the identity from the {@code Impersonate-*} headers, if any
+ */
     public Answer handle(ApiRequest request, Optional<Identity> acting) {
         try {
             if (acting.isEmpty()) {
@@ -175,7 +180,9 @@ public final class KubernetesApi {
                 new Target(kind, path.namespace(), path.name(), path.subresource(), request));
     }
 
-    /** A watch of one object is one of the collection with a selector. */
+    /**
+ * Turns a watch of one object into a watch of its collection with a field selector.
+ */
     private static ApiRequest ofName(RequestPath.Resource path, ApiRequest request) {
         if (path.isCollection()) {
             return request;
@@ -187,7 +194,9 @@ public final class KubernetesApi {
         return request.withParameter("fieldSelector", selector);
     }
 
-    /** Whether reads and writes would be answered now. */
+    /**
+ * Serves {@code /readyz}. The node is ready if a linearizable read succeeds.
+ */
     private Answer readiness() {
         try {
             store.get(PROBE, ReadLevel.LINEARIZABLE);
@@ -197,7 +206,7 @@ public final class KubernetesApi {
             return new Failure(
                             503,
                             "ServiceUnavailable",
-                            "not ready: " + why.orElse("the store does not answer"))
+                            "not ready: " + why.orElse("the store is unavailable"))
                     .toAnswer();
         }
     }

@@ -1,9 +1,7 @@
 /**
- * The Kubernetes API over a resource store, apart from the network: {@link
- * dev.portolan.api.kube.KubernetesApi} takes requests and gives answers. The packages below hold
- * what it is made of: {@code protocol} the words of the API, {@code query} what reads ask for,
- * {@code table} the forms of objects, {@code verb} what is done to objects, {@code watch} and
- * {@code discovery}; {@code http} puts it on the network.
+ * The Kubernetes REST API over a resource store. {@link dev.portolan.api.kube.KubernetesApi} turns requests into responses without touching the network.
+ * 
+ * <p>In the subpackages, {@code http} is the transport, {@code protocol} has the request and response types, {@code query} parses read options, and {@code table} renders objects. {@code verb}, {@code watch}, {@code review} and {@code discovery} serve the endpoints.
  */
 @NullMarked
 package dev.portolan.api.kube;

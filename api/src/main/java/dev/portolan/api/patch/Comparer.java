@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Compares two values of one schema field by field. */
+/**
+ * A schema-aware diff of two JSON values. Server-side apply uses it to find the fields that a write adds, modifies or removes.
+ */
 final class Comparer {
     private final FieldSet.Builder removed = new FieldSet.Builder();
     private final FieldSet.Builder modified = new FieldSet.Builder();
@@ -43,7 +45,8 @@ final class Comparer {
         } else if (before == null || left.equals(right)) {
             leaf = visit(right, before, after, path);
         } else {
-            // A value of another type: all of the old one goes, the new one comes.
+            // The type has changed. Visit both shapes, to remove the old children and add the new
+            // ones.
             visit(left, before, after, path);
             leaf = visit(right, before, after, path);
         }
@@ -54,7 +57,9 @@ final class Comparer {
         }
     }
 
-    /** Whether the value was compared as a whole. */
+    /**
+ * Compares two values, and returns true if they were treated as a leaf.
+ */
     private boolean visit(
             Shape shape,
             @Nullable JsonNode before,

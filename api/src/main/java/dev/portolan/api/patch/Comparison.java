@@ -1,8 +1,12 @@
 package dev.portolan.api.patch;
 
-/** What has become of the fields of a value. */
+/**
+ * The field paths that differ between two versions of an object, as computed by {@link Comparer}.
+ */
 record Comparison(FieldSet removed, FieldSet modified, FieldSet added) {
-    /** The fields that have a new value. */
+    /**
+ * Returns the modified and the added fields.
+ */
     FieldSet changed() {
         return modified.union(added);
     }

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.util.Map;
 
-/** The names in a strategic merge patch that are not names of fields. */
+/**
+ * The directives of a strategic merge patch: keys that control the merge instead of naming a field.
+ */
 final class Directives {
     static final String PATCH = "$patch";
     static final String RETAIN_KEYS = "$retainKeys";
@@ -23,7 +25,9 @@ final class Directives {
                 || name.startsWith(DELETE_FROM);
     }
 
-    /** A part of a patch as a value of its own: without directives, and nulls in objects. */
+    /**
+ * Returns a patch fragment without directives and null fields, for use as a literal value.
+ */
     static JsonNode dropped(JsonNode value) {
         if (value instanceof ObjectNode object) {
             ObjectNode plain = JsonNodeFactory.instance.objectNode();

@@ -1,14 +1,14 @@
 package dev.portolan.api.patch;
 
 /**
- * Who changes an object.
- *
- * @param name as the request's {@code fieldManager} gives it
- * @param subresource the subresource that is changed: {@code status}, {@code scale}; empty for the
- *     object itself
+ * The writer to which {@code metadata.managedFields} attributes a change.
+ * @param name the request's {@code fieldManager}
+ * @param subresource {@code status}, {@code scale}, or empty for the main resource
  */
 public record FieldManager(String name, String subresource) {
-    /** A manager of the object itself. */
+    /**
+ * Returns a manager of the main resource.
+ */
     public static FieldManager of(String name) {
         return new FieldManager(name, "");
     }

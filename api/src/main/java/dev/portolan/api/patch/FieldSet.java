@@ -18,11 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A set of paths into a value, as a tree: a path is in the set when its last step is a member of
- * the node that the other steps lead to. Immutable.
- *
- * @param members steps that end a path here
- * @param children steps that lead on; never to an empty set
+ * An immutable set of field paths, stored as a trie. It is the in-memory form of {@code fieldsV1}, like {@code fieldpath.Set} in structured-merge-diff.
+ * @param members the elements that end a path at this node
+ * @param children the non-empty sets of paths that continue through each element
  */
 record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet> children) {
     static final FieldSet EMPTY = new FieldSet(new TreeSet<>(), new TreeMap<>());
@@ -35,7 +33,6 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         children = Collections.unmodifiableSortedMap(kept);
     }
 
-    /** A set that is being put together. */
     static final class Builder {
         private final TreeSet<PathElement> members = new TreeSet<>();
         private final TreeMap<PathElement, Builder> children = new TreeMap<>();
@@ -69,7 +66,9 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return members.contains(step);
     }
 
-    /** What is in this set below a step. */
+    /**
+ * Returns the paths under an element, relative to that element.
+ */
     FieldSet below(PathElement step) {
         FieldSet child = children.get(step);
         return child == null ? EMPTY : child;
@@ -90,7 +89,9 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return other.isEmpty() ? EMPTY : filter(other, true);
     }
 
-    /** This set without the paths of another; paths below those stay. */
+    /**
+ * Returns this set without the paths in {@code other}. Descendants of a removed path remain.
+ */
     FieldSet difference(FieldSet other) {
         return other.isEmpty() ? this : filter(other, false);
     }
@@ -107,7 +108,9 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return new FieldSet(kept, below);
     }
 
-    /** This set, with the path of every declared field that it reaches into. */
+    /**
+ * Returns this set plus every ancestor path that is a declared field in the schema.
+ */
     FieldSet withNamedFields(@Nullable Schema schema) {
         Shape shape = schema == null ? Shape.NOTHING : Shape.of(schema);
         TreeSet<PathElement> named = new TreeSet<>(members);
@@ -121,7 +124,9 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return new FieldSet(named, below);
     }
 
-    /** This set after a change of schema: what became atomic is one member. */
+    /**
+ * Replaces the paths inside an atomic value by the path of that value. Needed after a schema change makes a field atomic.
+ */
     FieldSet collapsed(@Nullable Schema schema) {
         Shape shape = schema == null ? Shape.NOTHING : Shape.of(schema);
         TreeSet<PathElement> collapsed = new TreeSet<>(members);
@@ -137,7 +142,9 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return new FieldSet(collapsed, below);
     }
 
-    /** Every path, in order. */
+    /**
+ * Returns all paths in sorted order.
+ */
     List<List<PathElement>> paths() {
         List<List<PathElement>> paths = new ArrayList<>();
         collect(List.of(), paths);
@@ -157,7 +164,9 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         }
     }
 
-    /** As {@code fieldsV1}. */
+    /**
+ * Encodes this set as {@code fieldsV1}.
+ */
     ObjectNode toJson() {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         TreeSet<PathElement> steps = new TreeSet<>(members);
@@ -173,7 +182,9 @@ record FieldSet(SortedSet<PathElement> members, SortedMap<PathElement, FieldSet>
         return node;
     }
 
-    /** Reads {@code fieldsV1}; what is no path is passed over. */
+    /**
+ * Decodes {@code fieldsV1}, skipping keys that are too short to be path elements.
+ */
     static FieldSet fromJson(JsonNode node) {
         TreeSet<PathElement> members = new TreeSet<>();
         TreeMap<PathElement, FieldSet> children = new TreeMap<>();

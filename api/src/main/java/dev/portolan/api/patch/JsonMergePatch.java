@@ -14,11 +14,13 @@ import java.util.Map;
 public final class JsonMergePatch {
     private JsonMergePatch() {}
 
-    /** {@code target} changed by {@code patch}; neither argument is changed. */
+    /**
+ * Returns the result of patching {@code target}. Neither argument is modified.
+ */
     public static PatchResult apply(JsonNode target, JsonNode patch) {
         return PatchFault.outcome(() -> {
             if (!patch.isObject()) {
-                throw PatchFault.malformed("a merge patch of an object is an object");
+                throw PatchFault.malformed("a merge patch must be a JSON object");
             }
             return (ObjectNode) merge(target, patch);
         });

@@ -15,19 +15,23 @@ import java.util.Optional;
  * @see <a href="https://www.rfc-editor.org/rfc/rfc6902">RFC 6902</a>
  */
 public final class JsonPatch {
-    /** More operations than this are refused, as Kubernetes does. */
+    /**
+ * The same limit as in Kubernetes.
+ */
     public static final int MOST_OPERATIONS = 10_000;
 
     private JsonPatch() {}
 
-    /** {@code target} changed by all {@code operations} or none; neither argument is changed. */
+    /**
+ * Applies all operations or none to a copy of {@code target}. Neither argument is modified.
+ */
     public static PatchResult apply(ObjectNode target, JsonNode operations) {
         return PatchFault.outcome(() -> applyAll(target, operations));
     }
 
     private static ObjectNode applyAll(ObjectNode target, JsonNode operations) {
         if (!operations.isArray()) {
-            throw PatchFault.malformed("a JSON patch is a list of operations");
+            throw PatchFault.malformed("a JSON patch must be an array of operations");
         }
         if (operations.size() > MOST_OPERATIONS) {
             throw PatchFault.malformed(
@@ -43,7 +47,7 @@ public final class JsonPatch {
         }
         require(new TreeLimits(), current, "the patched object ");
         if (!(current instanceof ObjectNode object)) {
-            throw PatchFault.unapplicable("the patch leaves no object");
+            throw PatchFault.unapplicable("the result of the patch must be an object");
         }
         return object;
     }
@@ -120,7 +124,7 @@ public final class JsonPatch {
     private static JsonNode existing(JsonNode root, JsonPointer path) {
         JsonNode found = root.at(path);
         if (found.isMissingNode()) {
-            throw PatchFault.unapplicable("there is nothing at " + path);
+            throw PatchFault.unapplicable("no value exists at " + path);
         }
         return found;
     }
@@ -158,7 +162,7 @@ public final class JsonPatch {
     private static int index(JsonPointer path, int most) {
         int index = path.last().getMatchingIndex();
         if (index < 0 || index > most) {
-            throw PatchFault.unapplicable(path + " is not a position in its list");
+            throw PatchFault.unapplicable(path + " is not a valid index of the list");
         }
         return index;
     }

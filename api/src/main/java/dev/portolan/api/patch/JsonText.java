@@ -8,11 +8,15 @@ import dev.portolan.api.schema.BoundedParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** JSON inside of texts: keys of list items, the annotation of client-side apply. */
+/**
+ * A parser for JSON embedded in strings, such as list keys in {@code fieldsV1} and the last-applied annotation.
+ */
 final class JsonText {
     private JsonText() {}
 
-    /** The value, or a missing node where the text is not JSON. */
+    /**
+ * Returns the parsed value, or a missing node if the text is malformed or exceeds the parser's limits.
+ */
     static JsonNode parse(String text) {
         try {
             return BoundedParser.json(text.getBytes(StandardCharsets.UTF_8));

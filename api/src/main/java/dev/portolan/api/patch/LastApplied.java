@@ -8,9 +8,7 @@ import dev.portolan.api.schema.Schema;
 import java.util.List;
 
 /**
- * The annotation in which {@code kubectl apply} without {@code --server-side} keeps what it applied
- * last. Who goes over to server-side apply with the manager {@code kubectl} meets no conflicts with
- * himself, and the annotation is kept in step.
+ * Support for migrating from client-side to server-side apply. Client-side apply records its configuration in an annotation. The field manager {@code kubectl} may take over those fields without conflicts, and its applies keep the annotation current.
  */
 final class LastApplied {
     static final String ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration";
@@ -18,7 +16,9 @@ final class LastApplied {
 
     private LastApplied() {}
 
-    /** The fields that were applied last, and the annotation itself; none where there is none. */
+    /**
+ * Returns the fields recorded in the annotation, plus the annotation itself. The set is empty without a valid annotation.
+ */
     static FieldSet fields(Schema schema, JsonNode live) {
         JsonNode text = live.path("metadata").path("annotations").path(ANNOTATION);
         JsonNode config = JsonText.parse(text.asText());
@@ -35,7 +35,9 @@ final class LastApplied {
         return OwnedFields.of(schema, config).union(annotation);
     }
 
-    /** Notes {@code config} in {@code object}, if there is an annotation for it. */
+    /**
+ * Writes {@code config} to the annotation if the object already has it.
+ */
     static void keepInStep(ObjectNode object, JsonNode config) {
         if (object.path("metadata").path("annotations") instanceof ObjectNode annotations
                 && annotations.has(ANNOTATION)) {

@@ -11,20 +11,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The order of a merged list: items that the patch names are in its order, the others in the order
- * that they had, and between the two the order of the original decides.
- *
- * @param key what identifies the items; empty for scalars
+ * The ordering of a list after a strategic merge patch. Items in the patch follow the patch's order, and the others keep their relative order. The original positions decide how both groups interleave.
+ * @param key the merge key; empty for a list of scalars
  */
 record ListOrder(String key) {
     static final ListOrder OF_SCALARS = new ListOrder("");
     private static final int ABSENT = Integer.MAX_VALUE;
 
     /**
-     * @param merged every item
-     * @param wanted the order of the items that the patch names
-     * @param before the list as it was
-     */
+ * Returns the merged items in their final order.
+ * @param merged all items after the merge
+ * @param wanted the items of the patch, in the requested order
+ * @param before the list before the patch
+ */
     ArrayNode arrange(ArrayNode merged, ArrayNode wanted, ArrayNode before) {
         Map<String, Integer> wantedAt = positions(wanted);
         Map<String, Integer> beforeAt = positions(before);

@@ -18,12 +18,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code metadata.managedFields}: who owns which fields, and since when.
- *
- * @param times of the last change of each manager, in RFC 3339
+ * The decoded {@code metadata.managedFields} of an object.
+ * @param times the time of each manager's last change, in RFC 3339
  */
 record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
-    /** More entries of other verbs than apply are merged into one, the oldest first. */
+    /**
+ * The limit on Update entries, as in Kubernetes. Apply entries do not count.
+ */
     static final int MOST_UPDATERS = 10;
 
     static final ManagedFields NONE = new ManagedFields(Ownership.NONE, Map.of());
@@ -33,7 +34,9 @@ record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
         times = Map.copyOf(times);
     }
 
-    /** Reads the list; entries that cannot be read are as if they were not there. */
+    /**
+ * Decodes the list, ignoring entries that are not of type FieldsV1.
+ */
     static ManagedFields read(JsonNode list) {
         LinkedHashMap<ManagerId, Share> shares = new LinkedHashMap<>();
         Map<ManagerId, String> times = new HashMap<>();
@@ -59,7 +62,9 @@ record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
         return ownership.isEmpty();
     }
 
-    /** With a new ownership, in which {@code manager} has something new if {@code touched}. */
+    /**
+ * Returns a copy with new ownership. The manager's time is set if it is new or {@code touched} is true.
+ */
     ManagedFields with(Ownership changed, ManagerId manager, boolean touched, Instant now) {
         Map<ManagerId, String> later = new HashMap<>(times);
         if (touched || !times.containsKey(manager)) {
@@ -68,7 +73,9 @@ record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
         return new ManagedFields(changed, later);
     }
 
-    /** With at most {@link #MOST_UPDATERS} entries of other verbs than apply, if possible. */
+    /**
+ * Merges the oldest Update entries of each API version until at most {@link #MOST_UPDATERS} remain, if possible.
+ */
     ManagedFields capped() {
         List<ManagerId> updaters =
                 new ArrayList<>(
@@ -104,7 +111,9 @@ record ManagedFields(Ownership ownership, Map<ManagerId, String> times) {
         return times.getOrDefault(id, "");
     }
 
-    /** As {@code metadata.managedFields}. */
+    /**
+ * Encodes the entries as {@code metadata.managedFields}.
+ */
     ArrayNode toJson() {
         ArrayNode list = JsonNodeFactory.instance.arrayNode();
         ownership.shares().entrySet().stream()

@@ -1,9 +1,8 @@
 package dev.portolan.api.patch;
 
 /**
- * What makes an entry of {@code managedFields} one manager's: time is no part of it.
- *
- * @param apiVersion for {@link Operation#Update} only, else empty
+ * The key of an entry in {@code metadata.managedFields}. Writes with the same key share one entry.
+ * @param apiVersion the API version for {@link Operation#Update}; empty for an apply
  */
 record ManagerId(String name, Operation operation, String subresource, String apiVersion) {
     enum Operation {

@@ -24,14 +24,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Merges a configuration into a live value: what the configuration names wins, all else stays.
- * Items of merged lists are in the configuration's order; live ones that it does not name keep
- * their place among those that both have.
+ * The merge step of server-side apply. Values in the applied configuration override live values, and all others are kept. Items of associative lists follow the configuration's order; live-only items keep their position relative to shared items.
  */
 final class Merger {
     private Merger() {}
 
-    /** A new value; the arguments are not changed. */
+    /**
+ * Returns the merged value. The arguments are not modified.
+ */
     static JsonNode merge(Schema schema, JsonNode live, JsonNode config) {
         JsonNode merged = visit(schema, live, config);
         return merged == null ? JsonNodeFactory.instance.objectNode() : merged;
@@ -104,7 +104,7 @@ final class Merger {
                 if (configItems.containsKey(step)
                         && !shared.isEmpty()
                         && !shared.getFirst().equals(step)) {
-                    // It comes later in the configuration's order.
+                    // Skip this shared item until the configuration's order reaches it.
                     l++;
                     continue;
                 }
@@ -140,10 +140,7 @@ final class Merger {
             steps.add(
                     step.orElseThrow(() ->
                             PatchFault.unapplicable(
-                                    "an item of a list has none of its keys "
-                                            + list.keys()
-                                            + ": "
-                                            + item)));
+                                    "a list item must have at least one of the key fields " + list.keys() + ": " + item)));
         }
         return steps;
     }
@@ -157,7 +154,8 @@ final class Merger {
                     throw PatchFault.unapplicable(
                             "duplicate entries for key " + steps.get(i).display());
                 }
-                // Duplicated items are not merged with what the configuration says.
+                // Duplicate live items are replaced by the configuration's item, not merged with
+                // it.
                 byStep.put(steps.get(i), NullNode.getInstance());
             }
         }

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The field set of a value: what somebody owns who writes exactly this. */
+/**
+ * A walker that collects the {@link FieldSet} of a value: the paths that a manager owns after applying that value.
+ */
 final class OwnedFields {
     private final FieldSet.Builder set = new FieldSet.Builder();
 
@@ -68,7 +70,7 @@ final class OwnedFields {
             if (step.isPresent()) {
                 List<PathElement> at = append(path, step.get());
                 add(at);
-                // Of items that are there twice only the fact that they are there is owned.
+                // For duplicate keys, only the item's presence is owned, not its fields.
                 if (counts.getOrDefault(step.get(), 0) == 1) {
                     visit(list.items(), item, at);
                 }

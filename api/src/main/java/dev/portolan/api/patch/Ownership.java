@@ -10,24 +10,28 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.UnaryOperator;
 
-/** Who owns which fields of an object. Immutable. */
+/**
+ * The fields that each manager of an object owns, and the apply and update algorithms of structured-merge-diff that change them. Immutable.
+ */
 record Ownership(SequencedMap<ManagerId, Share> shares) {
     static final Ownership NONE = new Ownership(new LinkedHashMap<>());
 
     /**
-     * What one manager owns.
-     *
-     * @param apiVersion the version in which the fields are named
-     */
+ * The fields of one manager.
+ * @param apiVersion the API version that the paths refer to
+ */
     record Share(FieldSet fields, String apiVersion) {}
 
-    /** The outcome of an apply or update: a new object, unless others are in the way. */
+    /**
+ * The result of an apply or update: the new object and ownership, or conflicts.
+ */
     sealed interface Outcome {
         record Changed(JsonNode object, Ownership ownership) implements Outcome {}
 
         /**
-         * @param conflicts the fields of each other manager that would change
-         */
+ * A rejected apply.
+ * @param conflicts the fields that would change, by the manager that owns them
+ */
         record Conflicting(Map<ManagerId, Share> conflicts) implements Outcome {}
     }
 
@@ -46,7 +50,9 @@ record Ownership(SequencedMap<ManagerId, Share> shares) {
         return share == null ? FieldSet.EMPTY : share.fields();
     }
 
-    /** Every share changed in the same way. */
+    /**
+ * Returns a copy with a function applied to every manager's fields.
+ */
     Ownership mapped(UnaryOperator<FieldSet> change) {
         LinkedHashMap<ManagerId, Share> mapped = new LinkedHashMap<>();
         shares.forEach((manager, share) ->
@@ -60,7 +66,9 @@ record Ownership(SequencedMap<ManagerId, Share> shares) {
         return new Ownership(all);
     }
 
-    /** {@code manager} writes {@code updated} in place of {@code live} by any verb but apply. */
+    /**
+ * Records a write other than an apply. The manager takes over the fields that it changed; there are no conflicts.
+ */
     Outcome.Changed update(
             Schema schema, JsonNode live, JsonNode updated, ManagerId manager, String apiVersion) {
         Comparison comparison = Comparer.compare(schema, live, updated);
@@ -70,7 +78,9 @@ record Ownership(SequencedMap<ManagerId, Share> shares) {
         return new Outcome.Changed(updated, others.with(manager, new Share(own, apiVersion)));
     }
 
-    /** {@code manager} applies {@code config} to {@code live}. */
+    /**
+ * Merges {@code config} into {@code live}. Changing another manager's field is a conflict unless {@code force} is true.
+ */
     Outcome apply(
             Schema schema,
             JsonNode live,
@@ -91,7 +101,9 @@ record Ownership(SequencedMap<ManagerId, Share> shares) {
         return new Outcome.Changed(pruned, claimed.surrender(manager, comparison));
     }
 
-    /** Removes what {@code last} had applied and nobody claims any more. */
+    /**
+ * Removes the previously applied fields that no manager owns any more.
+ */
     private JsonNode prune(Schema schema, JsonNode merged, FieldSet last) {
         if (last.isEmpty()) {
             return merged;
@@ -124,7 +136,9 @@ record Ownership(SequencedMap<ManagerId, Share> shares) {
         return conflicts;
     }
 
-    /** The others lose what has changed or gone. */
+    /**
+ * Removes the changed and deleted fields from the sets of all other managers.
+ */
     private Ownership surrender(ManagerId manager, Comparison comparison) {
         FieldSet changed = comparison.changed();
         LinkedHashMap<ManagerId, Share> rest = new LinkedHashMap<>();

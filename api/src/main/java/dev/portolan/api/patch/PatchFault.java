@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.util.function.Supplier;
 
-/** Ends the work on a patch that cannot be applied; never leaves this package. */
+/**
+ * The exception that aborts an invalid patch. Public methods of this package convert it to a result value.
+ */
 final class PatchFault extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final PatchResult.Reason reason;
@@ -22,7 +24,9 @@ final class PatchFault extends RuntimeException {
         return new PatchFault(PatchResult.Reason.UNAPPLICABLE, message);
     }
 
-    /** The outcome of {@code patch}. */
+    /**
+ * Runs a patch, and converts this exception to a rejected result.
+ */
     static PatchResult outcome(Supplier<ObjectNode> patch) {
         try {
             return new PatchResult.Patched(patch.get());

@@ -2,19 +2,29 @@ package dev.portolan.api.patch;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** What became of a patch. */
+/**
+ * The result of a JSON patch, merge patch or strategic merge patch.
+ */
 public sealed interface PatchResult {
     /** The object after the patch; the caller owns it. */
     record Patched(ObjectNode object) implements PatchResult {}
 
-    /** The patch changes nothing. */
+    /**
+ * The patch was not applied.
+ */
     record Refused(Reason reason, String message) implements PatchResult {}
 
-    /** Whose fault a refusal is. */
+    /**
+ * The cause of a rejection, which determines the HTTP status.
+ */
     enum Reason {
-        /** The patch is not one (HTTP 400). */
+        /**
+ * The patch document itself is invalid (HTTP 400).
+ */
         MALFORMED,
-        /** It does not fit the object (HTTP 422). */
+        /**
+ * The patch is well-formed, but cannot be applied to this object (HTTP 422).
+ */
         UNAPPLICABLE
     }
 }

@@ -14,8 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One step into a value, in the encoding of FieldsV1: {@code f:name} a field, {@code k:{...}} an
- * item of a list by its keys, {@code v:...} a value of a set, {@code i:n} a position.
+ * One element of a field path in FieldsV1 encoding: {@code f:name} for a field, {@code k:{...}} for a list item by its keys, {@code v:...} for a set value, or {@code i:n} for an index.
  */
 record PathElement(String encoded) implements Comparable<PathElement> {
     private static final String FIELD = "f:";
@@ -24,7 +23,9 @@ record PathElement(String encoded) implements Comparable<PathElement> {
         return new PathElement(FIELD + name);
     }
 
-    /** The step to an item of a list; empty where nothing identifies the item. */
+    /**
+ * Returns the element that identifies a list item, or empty if the item has no identity.
+ */
     static Optional<PathElement> item(Sequence list, JsonNode item) {
         JsonNode identity = ListKeys.identity(list, item);
         if (identity.isMissingNode() || identity.isNull()) {
@@ -42,12 +43,13 @@ record PathElement(String encoded) implements Comparable<PathElement> {
         return encoded.startsWith("k:");
     }
 
-    /** What follows the prefix. */
     String text() {
         return encoded.substring(2);
     }
 
-    /** As messages write it: {@code .name}, {@code [name="web"]}, {@code ["a"]}. */
+    /**
+ * Formats the element for messages: {@code .name}, {@code [name="web"]} or {@code ["a"]}.
+ */
     String display() {
         if (isField()) {
             return "." + text();
@@ -72,7 +74,9 @@ record PathElement(String encoded) implements Comparable<PathElement> {
         return encoded.compareTo(other.encoded);
     }
 
-    /** One text for equal values: fields in order, whole numbers without a fraction. */
+    /**
+ * Normalizes a value so that equal values serialize identically: fields are sorted, and 1.0 becomes 1.
+ */
     static JsonNode canonical(JsonNode value) {
         if (value instanceof ObjectNode object) {
             ObjectNode sorted = JsonNodeFactory.instance.objectNode();

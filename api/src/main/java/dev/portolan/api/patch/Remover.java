@@ -13,11 +13,15 @@ import dev.portolan.api.schema.Schema.Structure;
 import java.util.Map;
 import java.util.Optional;
 
-/** Removes fields and items from a value. */
+/**
+ * A walker that removes a {@link FieldSet} from a value. Server-side apply uses it to prune fields that are no longer applied.
+ */
 final class Remover {
     private Remover() {}
 
-    /** A new value without the paths of {@code set}. */
+    /**
+ * Returns a copy of the value without the given paths.
+ */
     static JsonNode remove(Schema schema, JsonNode value, FieldSet set) {
         JsonNode rest = visit(schema, value, set);
         return rest.isNull() ? JsonNodeFactory.instance.objectNode() : rest;

@@ -19,17 +19,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Server-side apply: an object is changed field by field, and {@code metadata.managedFields} keeps
- * who wants which field. Pure.
- *
- * @see <a href="https://kubernetes.io/docs/reference/using-api/server-side-apply/">Server-Side
- *     Apply</a>
+ * Kubernetes server-side apply, and the tracking of field ownership in {@code metadata.managedFields}. All methods are pure.
+ * @see <a href="https://kubernetes.io/docs/reference/using-api/server-side-apply/">Server-Side Apply</a>
  */
 public final class ServerSideApply {
     private static final String MANAGED_FIELDS = "managedFields";
     private static final FieldManager BEFORE_FIRST_APPLY = FieldManager.of("before-first-apply");
 
-    /** Fields that nobody owns: names, and what the server itself keeps. */
+    /**
+ * Identity fields and server-managed metadata, which no manager owns.
+ */
     private static final FieldSet UNOWNED = unowned();
 
     private ServerSideApply() {}
@@ -57,13 +56,11 @@ public final class ServerSideApply {
     }
 
     /**
-     * Brings the fields that {@code config} names to its values, and removes those that {@code
-     * manager} applied before and no longer names, unless others own them.
-     *
-     * @param schema of the whole object, as {@link dev.portolan.api.schema.ServedKind#schema()}
-     * @param live the object as it is; empty to create it
-     * @param force takes conflicting fields from their owners
-     */
+ * Sets the fields in {@code config}. Fields that the manager applied before and now omits are removed, unless another manager owns them.
+ * @param schema the schema of the whole object, from {@link dev.portolan.api.schema.ServedKind#schema()}
+ * @param live the current object; empty to create it
+ * @param force true to take over conflicting fields
+ */
     public static ApplyResult apply(
             Schema schema,
             Optional<Document> live,
@@ -82,13 +79,10 @@ public final class ServerSideApply {
     }
 
     /**
-     * The new object of any other write (POST, PUT, the other kinds of PATCH) with its {@code
-     * metadata.managedFields}: what {@code manager} changed is its own from now on.
-     *
-     * @param live the object as it was; empty where it is created
-     * @param updated the object as it shall be, defaults included; an empty list of managedFields
-     *     in it ends the record of who owns what, until the next apply
-     */
+ * Returns {@code updated} with new managedFields after a POST, PUT or ordinary PATCH. The manager becomes the owner of the fields that it changed.
+ * @param live the previous object; empty on creation
+ * @param updated the new object, including defaults; an empty managedFields list stops tracking until the next apply
+ */
     public static Document update(
             Schema schema,
             Optional<Document> live,
@@ -104,7 +98,7 @@ public final class ServerSideApply {
         }
         ObjectNode after = withoutManagedFields(updated);
         if (live.isPresent() && known.isEmpty()) {
-            // Nobody has applied it since the record was reset or before there was one.
+            // Tracking was reset or never started. Only an apply starts it for an existing object.
             return Document.owning(after);
         }
         ObjectNode before =
@@ -119,7 +113,9 @@ public final class ServerSideApply {
         return document(after, known.with(owned, id, touched, now).capped());
     }
 
-    /** One apply. */
+    /**
+ * The inputs and steps of one apply.
+ */
     private record Apply(
             Schema schema,
             Optional<Document> live,
@@ -150,7 +146,9 @@ public final class ServerSideApply {
             };
         }
 
-        /** The record as it is; for an object without one, one that gives all to nobody else. */
+        /**
+ * Returns the live managedFields. If an existing object has none, all its fields go to the manager {@code before-first-apply}.
+ */
         private ManagedFields known(ObjectNode before) {
             ManagedFields known =
                     live.map(ServerSideApply::managedFields).orElse(ManagedFields.NONE);

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** What a value of a schema can be: a scalar, a list, an object; of an unknown type, all three. */
+/**
+ * The forms that a schema allows for a value: scalar, list or map. An untyped schema allows all three. The equivalent of {@code schema.Atom} in structured-merge-diff.
+ */
 record Shape(boolean scalar, @Nullable Sequence list, @Nullable Structure map) {
     static final Shape NOTHING = new Shape(false, null, null);
     private static final Shape ATOMIC = untyped(true);
@@ -35,7 +37,9 @@ record Shape(boolean scalar, @Nullable Sequence list, @Nullable Structure map) {
         };
     }
 
-    /** Narrowed to what a value is; a value that is null or absent narrows nothing. */
+    /**
+ * Narrows this shape to the actual type of a value. A null, absent or mismatching value leaves it unchanged.
+ */
     Shape of(@Nullable JsonNode value) {
         if (value == null || value.isNull()) {
             return this;
@@ -53,7 +57,9 @@ record Shape(boolean scalar, @Nullable Sequence list, @Nullable Structure map) {
         return step.isField() && map != null && map.fields().containsKey(step.text());
     }
 
-    /** The schema of what a step leads to, as far as it is known. */
+    /**
+ * Returns the schema of the child at a path element, or null if it is unknown.
+ */
     @Nullable Schema below(PathElement step) {
         if (step.isField() && map != null) {
             return map.field(step.text()).orElse(null);

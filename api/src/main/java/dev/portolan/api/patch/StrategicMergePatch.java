@@ -21,13 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Strategic merge patch: a merge patch that knows from the schema which lists are merged, and by
- * which key. The directives {@code $patch}, {@code $retainKeys}, {@code $setElementOrder} and
- * {@code $deleteFromPrimitiveList} are obeyed wherever they stand.
- *
- * @see <a href=
- *     "https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md">
- *     Strategic Merge Patch</a>
+ * Kubernetes strategic merge patch: a merge patch in which the schema says which lists are merged, and by which key. The directives {@code $patch}, {@code $retainKeys}, {@code $setElementOrder} and {@code $deleteFromPrimitiveList} are supported at any depth.
+ * @see <a href="https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md">Strategic Merge Patch</a>
  */
 public final class StrategicMergePatch {
     /** Each repetition merges the whole item again. Ports repeat a key once for each protocol. */
@@ -36,20 +31,21 @@ public final class StrategicMergePatch {
     private StrategicMergePatch() {}
 
     /**
-     * {@code original} changed by {@code patch}; neither argument is changed.
-     *
-     * @param schema of the whole object
-     */
+ * Returns the result of patching {@code original}. Neither argument is modified.
+ * @param schema the schema of the whole object
+ */
     public static PatchResult apply(Schema schema, JsonNode original, JsonNode patch) {
         return PatchFault.outcome(() -> {
             if (!(original instanceof ObjectNode object) || !(patch instanceof ObjectNode change)) {
-                throw PatchFault.malformed("a strategic merge patch is an object");
+                throw PatchFault.malformed("a strategic merge patch must be a JSON object");
             }
             return mergeObject(schema, object.deepCopy(), change.deepCopy());
         });
     }
 
-    /** Changes {@code original}, which the caller owns, as it does {@code patch}. */
+    /**
+ * Merges a patch into an object. Both arguments may be modified.
+ */
     static ObjectNode mergeObject(Schema schema, ObjectNode original, ObjectNode patch) {
         if (patch.has(Directives.PATCH)) {
             String directive = patch.remove(Directives.PATCH).asText();
@@ -96,7 +92,9 @@ public final class StrategicMergePatch {
         original.retain(kept);
     }
 
-    /** Merges the lists whose order the patch gives; the names of their fields and directives. */
+    /**
+ * Merges the lists that have a {@code $setElementOrder} directive, and returns the patch keys that it handled.
+ */
     private static Set<String> orderedLists(Schema schema, ObjectNode original, ObjectNode patch) {
         Set<String> done = new HashSet<>();
         for (Map.Entry<String, JsonNode> entry : patch.properties()) {
@@ -169,14 +167,14 @@ public final class StrategicMergePatch {
     }
 
     /**
-     * A merged list.
-     *
-     * @param places the list that says what stands before what among items that the patch names and
-     *     those that it does not
-     */
+ * The result of merging a list.
+ * @param places the list whose order decides how patched and unpatched items interleave
+ */
     private record Merged(ArrayNode list, ArrayNode places) {}
 
-    /** The merged list; {@code items} is used up. */
+    /**
+ * Merges or replaces a list according to the field's patch strategy. May modify {@code items}.
+ */
     private static Merged mergeList(Field field, ArrayNode items, ArrayNode changes) {
         if (field.merge().strategy() != Strategy.MERGE) {
             return new Merged(changes, items);
@@ -219,8 +217,8 @@ public final class StrategicMergePatch {
             order.add(keyed(change, key).deepCopy());
         }
         mergeItems(itemSchema, items, plain, new ListOrder(key));
-        // New items count as standing in the places that deleted ones have left, as far as there
-        // are any: so Kubernetes has it.
+        // As in Kubernetes, new items count as part of the original order for as many positions as
+        // deletions have freed.
         ArrayNode places = JsonNodeFactory.instance.arrayNode();
         for (int i = 0; i < Math.min(before, items.size()); i++) {
             places.add(items.get(i));
@@ -228,14 +226,16 @@ public final class StrategicMergePatch {
         return new Merged(new ListOrder(key).arrange(items, order, places), places);
     }
 
-    /** Carries out the directives among the changes; the changes that are none. */
+    /**
+ * Applies the {@code $patch} directives of a list to {@code items}, and returns the patch items without a directive.
+ */
     private static List<ObjectNode> plainChanges(ArrayNode items, ArrayNode changes, String key) {
         List<ObjectNode> plain = new ArrayList<>();
         var order = new ListOrder(key);
         Set<String> deleted = new HashSet<>();
         for (JsonNode change : changes) {
             if (!(change instanceof ObjectNode object)) {
-                throw PatchFault.malformed("a list of objects cannot take " + change);
+                throw PatchFault.malformed("expected an object as list item, but got " + change);
             }
             switch (object.path(Directives.PATCH).asText()) {
                 case "" -> plain.add(object);
@@ -281,7 +281,9 @@ public final class StrategicMergePatch {
         return node instanceof ArrayNode array ? array : JsonNodeFactory.instance.arrayNode();
     }
 
-    /** A declared field, or what stands for one that is not. */
+    /**
+ * Returns the declared field, or a placeholder without a merge strategy.
+ */
     private static Field field(Schema schema, String name) {
         if (schema.resolved() instanceof Structure structure) {
             Field declared = structure.fields().get(name);

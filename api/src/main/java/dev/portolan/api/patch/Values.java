@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import java.util.Iterator;
 
-/** Equality of JSON values as Kubernetes sees it: 1 and 1.0 are the same number. */
+/**
+ * Deep equality of JSON values in which numbers compare by value, as in Kubernetes: 1 equals 1.0.
+ */
 final class Values {
     private Values() {}
 

@@ -1,6 +1,5 @@
 /**
- * What the four kinds of PATCH do to an object: JSON patch, JSON merge patch, strategic merge patch
- * and server-side apply with its record of who owns which field. Pure functions over JSON trees.
+ * The four Kubernetes patch types: JSON patch, JSON merge patch, strategic merge patch, and server-side apply with field ownership. All are pure functions over JSON trees.
  */
 @NullMarked
 package dev.portolan.api.patch;

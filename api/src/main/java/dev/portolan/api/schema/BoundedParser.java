@@ -49,10 +49,9 @@ public final class BoundedParser {
     }
 
     /**
-     * Returns the one value in the text, or a missing node if there is none.
-     *
-     * @throws IOException if the text is malformed or breaks a bound
-     */
+ * Parses a single JSON value. Returns a missing node for empty input.
+ * @throws IOException if the text is malformed or exceeds a limit
+ */
     public static JsonNode json(byte[] text) throws IOException {
         try (JsonParser parser = JSON.createParser(text)) {
             JsonNode value =
@@ -67,10 +66,9 @@ public final class BoundedParser {
     }
 
     /**
-     * Returns the documents in the text that are not empty.
-     *
-     * @throws IOException if the text is malformed, breaks a bound or has an alias
-     */
+ * Parses a YAML stream and returns its non-empty documents.
+ * @throws IOException if the text is malformed, exceeds a limit or contains an alias
+ */
     public static List<JsonNode> yaml(byte[] text) throws IOException {
         int lineLength = 0;
         for (byte character : text) {
@@ -80,7 +78,7 @@ public final class BoundedParser {
                         "a YAML line has more than " + MAX_YAML_LINE_BYTES + " bytes; send JSON");
             }
         }
-        // The JDK decodes, because Jackson's reader for YAML fails on some truncated characters.
+        // Decode with the JDK: Jackson's YAML reader fails on some truncated UTF-8 sequences.
         try (JsonParser parser =
                 YAML.createParser(
                         StandardCharsets.UTF_8

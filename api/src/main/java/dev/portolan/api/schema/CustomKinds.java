@@ -21,28 +21,23 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Kinds that are defined by CustomResourceDefinitions.
- *
- * @see <a href=
- *     "https://kubernetes.io/docs/reference/kubernetes-api/extend-resources/custom-resource-definition-v1/">
- *     CustomResourceDefinition v1</a>
+ * Converts a CustomResourceDefinition into one {@link ServedKind} per served version.
+ * @see <a href="https://kubernetes.io/docs/reference/kubernetes-api/extend-resources/custom-resource-definition-v1/">CustomResourceDefinition v1</a>
  */
 public final class CustomKinds {
     private CustomKinds() {}
 
     /**
-     * The versions that a CustomResourceDefinition serves, the stored one first.
-     *
-     * @throws IllegalArgumentException naming the part that does not define a kind
-     */
+ * Returns the served versions, with the storage version first.
+ * @throws IllegalArgumentException naming the invalid or missing field
+ */
     public static List<ServedKind> read(Document definition) {
         return read(definition, KubernetesSchemas::schema, name -> Optional.empty());
     }
 
     /**
-     * As {@link #read(Document)}; references and the cells that columns name instead of a path are
-     * looked up.
-     */
+ * Like {@link #read(Document)}, with lookups for schema references and for columns that name a {@code function} instead of a JSONPath.
+ */
     static List<ServedKind> read(
             Document definition,
             Function<String, Schema> definitions,
@@ -52,7 +47,7 @@ public final class CustomKinds {
         versions.removeIf(version -> !version.path("served").asBoolean(true));
         versions.sort((a, b) -> Boolean.compare(isStored(b), isStored(a)));
         if (versions.isEmpty()) {
-            throw new IllegalArgumentException("spec.versions: serves no version");
+            throw new IllegalArgumentException("spec.versions: at least one version must be served");
         }
         return versions.stream().map(reader::kind).toList();
     }
@@ -61,7 +56,6 @@ public final class CustomKinds {
         return version.path("storage").asBoolean(true);
     }
 
-    /** Reads the versions of one definition. */
     private record Reader(
             Document definition,
             SchemaReader schemas,
@@ -150,7 +144,7 @@ public final class CustomKinds {
                 String name = column.get("function").asText();
                 return cells.apply(name)
                         .orElseThrow(
-                                () -> new IllegalArgumentException("no column function " + name));
+                                () -> new IllegalArgumentException("unknown column function " + name));
             }
             JsonPath path = JsonPath.parse(column.path("jsonPath").asText());
             return (object, now) ->
@@ -159,7 +153,9 @@ public final class CustomKinds {
                             .orElse(NullNode.getInstance());
         }
 
-        /** The schema with what every object has: apiVersion, kind, metadata. */
+        /**
+ * Reads a schema and adds the standard fields apiVersion, kind and metadata.
+ */
         private Schema schema(JsonNode node) {
             Schema declared = schemas.read(node);
             LinkedHashMap<String, Field> fields = new LinkedHashMap<>();
@@ -167,12 +163,12 @@ public final class CustomKinds {
             fields.put(
                     "apiVersion",
                     Field.of(text, "Group and version of the schema of this object."));
-            fields.put("kind", Field.of(text, "What this object is."));
+            fields.put("kind", Field.of(text, "The kind of this object."));
             fields.put(
                     "metadata",
                     Field.of(
                             KubernetesSchemas.ref(KubernetesSchemas.OBJECT_META),
-                            "Name, labels and other facts that every object has."));
+                            "Standard object metadata, such as the name and labels."));
             if (declared instanceof Structure structure) {
                 structure.fields().forEach(fields::putIfAbsent);
                 return new Structure(fields, structure.required(), structure.additional(), false);

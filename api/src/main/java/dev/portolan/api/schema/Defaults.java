@@ -11,22 +11,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a schema does to an object before it is stored: fills in defaults, drops unknown fields. */
+/**
+ * Schema-driven defaulting and pruning, applied to an object before it is stored.
+ */
 public final class Defaults {
     private Defaults() {}
 
     /**
-     * The object with every default in place of an absent field, below objects that are there.
-     * Kinds of Kubernetes itself are returned as they are: their authors' manifests go to members
-     * as they were written.
-     */
+ * Returns the object with defaults for absent fields whose parent exists. Built-in Kubernetes kinds are returned unchanged, because they are propagated to member clusters as authored.
+ */
     public static Document apply(ServedKind kind, Document object) {
         return kind.origin() == ServedKind.Origin.CUSTOM
                 ? object.edit(root -> fill(kind.schema(), root))
                 : object;
     }
 
-    /** The object without the fields that its schema does not know. */
+    /**
+ * Returns the object without the fields that its schema does not define.
+ */
     public static Document prune(ServedKind kind, Document object) {
         return object.edit(root -> prune(kind.schema(), root));
     }

@@ -15,9 +15,7 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Kinds whose definitions are files of this module: CustomResourceDefinitions whose columns may
- * name a {@code function} of {@link FederationCells} in place of a JSONPath, and whose schemas may
- * refer to {@code shared.yaml} and to the definitions of Kubernetes.
+ * Loads the CustomResourceDefinitions in this module's {@code kinds} resource directory. They have two extensions: a column may name a {@code function} of {@link FederationCells} instead of a JSONPath, and a schema may reference {@code shared.yaml} or a Kubernetes definition.
  */
 final class DefinitionFiles {
     private static final YAMLMapper YAML = new YAMLMapper();
@@ -27,13 +25,16 @@ final class DefinitionFiles {
     private DefinitionFiles() {}
 
     /**
-     * @param names of files, without their ending
-     */
+ * Returns the kinds that the files define.
+ * @param names file names without the {@code .yaml} extension
+ */
     static List<ServedKind> read(List<String> names) {
         return names.stream().flatMap(name -> read(name).stream()).toList();
     }
 
-    /** The description of a shared definition; empty where there is none. */
+    /**
+ * Returns the description of a shared definition, or an empty string.
+ */
     static String description(String definition) {
         return SHARED.path(definition).path("description").asText();
     }
@@ -49,14 +50,18 @@ final class DefinitionFiles {
                 : KubernetesSchemas.schema(definition);
     }
 
-    /** Returns a copy of a shared or Kubernetes definition as it is written. */
+    /**
+ * Returns a copy of the JSON of a shared or Kubernetes definition.
+ */
     static JsonNode source(String definition) {
         return SHARED.has(definition)
                 ? SHARED.required(definition).deepCopy()
                 : KubernetesSchemas.source(definition);
     }
 
-    /** Reads a file, named without its ending, into a tree that the caller owns. */
+    /**
+ * Reads {@code kinds/NAME.yaml} into a tree that the caller may modify.
+ */
     static ObjectNode load(String name) {
         String file = "kinds/" + name + ".yaml";
         try (InputStream in =

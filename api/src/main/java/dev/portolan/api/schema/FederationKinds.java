@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What the control cluster serves. */
+/**
+ * The kinds that the control cluster serves: most built-in Kubernetes kinds, plus the bundled CRDs.
+ */
 final class FederationKinds {
     private static final List<String> OWN =
             List.of(
@@ -27,7 +29,9 @@ final class FederationKinds {
                     "serviceexports",
                     "serviceimports");
 
-    /** Kinds that exist in members only; nothing here would act on objects of theirs. */
+    /**
+ * Built-in types that are not served, because no controller in the control cluster would act on them.
+ */
     private static final Set<ResourceType> IN_MEMBERS_ONLY =
             Set.of(
                     ResourceType.PODS,

@@ -5,11 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /**
- * A field of an object.
- *
- * @param description for people, one or more sentences; may be empty
- * @param defaultValue what an absent field stands for
- * @param merge what a strategic merge patch does to it
+ * A declared property of an object schema.
+ * @param description the text that {@code kubectl explain} shows; may be empty
+ * @param defaultValue the value of the field if it is absent
+ * @param merge the field's strategic merge patch behavior
  */
 public record Field(
         Schema schema, String description, Optional<JsonNode> defaultValue, MergeRule merge) {
@@ -18,11 +17,10 @@ public record Field(
     }
 
     /**
-     * How a strategic merge patch treats a list or an object.
-     *
-     * @param retainsKeys whether {@code $retainKeys} is what clients send for it
-     * @param key what identifies the objects in a merged list; empty for scalars
-     */
+ * The strategic merge patch behavior of a list or an object.
+ * @param retainsKeys true if clients send the {@code $retainKeys} directive for the field
+ * @param key the field that identifies an item of a merged list; empty for a list of scalars
+ */
     public record MergeRule(Strategy strategy, boolean retainsKeys, String key) {
         /** No rule: objects are merged, lists are replaced. */
         public static final MergeRule NONE = new MergeRule(Strategy.DEFAULT, false, "");
@@ -30,9 +28,13 @@ public record Field(
         public enum Strategy {
             /** Objects are merged, lists are replaced. */
             DEFAULT,
-            /** Lists are merged as well. */
+            /**
+ * Objects and lists are merged.
+ */
             MERGE,
-            /** Objects are replaced as well. */
+            /**
+ * Objects and lists are replaced.
+ */
             REPLACE
         }
     }

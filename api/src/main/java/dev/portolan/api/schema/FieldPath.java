@@ -1,6 +1,8 @@
 package dev.portolan.api.schema;
 
-/** A path in an object as error messages write it: {@code spec.containers[0].limits[cpu]}. */
+/**
+ * The path of a field in a validation error, such as {@code spec.containers[0].limits[cpu]}.
+ */
 record FieldPath(String text) {
     static final FieldPath ROOT = new FieldPath("");
 

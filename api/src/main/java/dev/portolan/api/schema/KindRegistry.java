@@ -36,27 +36,31 @@ public final class KindRegistry {
     }
 
     /**
-     * @throws IllegalArgumentException when two kinds have one name
-     */
+ * Creates a registry.
+ * @throws IllegalArgumentException if two kinds have the same name or path
+ */
     public static KindRegistry of(List<ServedKind> kinds) {
         return new KindRegistry(kinds);
     }
 
-    /** What the control cluster serves: Portolan's and MCS kinds, and templates. */
+    /**
+ * Returns the control cluster's registry: Portolan's kinds, the MCS kinds, and the built-in kinds that it propagates.
+ */
     public static KindRegistry federation() {
         return Federation.REGISTRY;
     }
 
-    /** What a simulated member serves: the standard kinds, volume snapshots and volume groups. */
+    /**
+ * Returns a simulated member's registry: the built-in kinds, the MCS kinds, volume snapshots and volume groups.
+ */
     public static KindRegistry member() {
         return Member.REGISTRY;
     }
 
     /**
-     * This registry with more kinds at its end; one that is served already is replaced.
-     *
-     * @throws IllegalArgumentException when two of the new kinds have one name
-     */
+ * Returns a copy with the kinds appended, replacing any that are already served.
+ * @throws IllegalArgumentException if two of the new kinds have the same name or path
+ */
     public KindRegistry withKinds(List<ServedKind> more) {
         List<ServedKind> all = new ArrayList<>(kinds);
         all.removeIf(kind ->
@@ -69,19 +73,25 @@ public final class KindRegistry {
         return new KindRegistry(all);
     }
 
-    /** Every kind, in the order of discovery: the core group first. */
+    /**
+ * Returns all kinds in discovery order, with the core group first.
+ */
     public List<ServedKind> kinds() {
         return kinds;
     }
 
-    /** The groups in the order of discovery; the core group is {@code ""}. */
+    /**
+ * Returns the API groups in discovery order. The core group is {@code ""}.
+ */
     public List<String> groups() {
         LinkedHashSet<String> groups = new LinkedHashSet<>();
         kinds.forEach(kind -> groups.add(kind.group()));
         return List.copyOf(groups);
     }
 
-    /** The versions of a group, the preferred one first. */
+    /**
+ * Returns the versions of a group, with the preferred version first.
+ */
     public List<String> versions(String group) {
         LinkedHashSet<String> versions = new LinkedHashSet<>();
         kinds.stream()
@@ -90,29 +100,39 @@ public final class KindRegistry {
         return List.copyOf(versions);
     }
 
-    /** The kinds of one version of a group. */
+    /**
+ * Returns the kinds of one group version.
+ */
     public List<ServedKind> kinds(String group, String version) {
         return kinds.stream()
                 .filter(kind -> kind.group().equals(group) && kind.version().equals(version))
                 .toList();
     }
 
-    /** The kind at {@code /apis/GROUP/VERSION/PLURAL}. */
+    /**
+ * Returns the kind served at {@code /apis/GROUP/VERSION/PLURAL}.
+ */
     public Optional<ServedKind> byPath(String group, String version, String plural) {
         return Optional.ofNullable(byPath.get(new Path(new ResourceType(group, plural), version)));
     }
 
-    /** The kind of an object. */
+    /**
+ * Returns the kind that a manifest's {@code apiVersion} and {@code kind} refer to.
+ */
     public Optional<ServedKind> byKind(String apiVersion, String kind) {
         return Optional.ofNullable(byName.get(new Name(apiVersion, kind)));
     }
 
-    /** The preferred version of a type. */
+    /**
+ * Returns the preferred version of a type.
+ */
     public Optional<ServedKind> byType(ResourceType type) {
         return Optional.ofNullable(preferred.get(type));
     }
 
-    /** Built when first asked for: reading the schemas takes a while. */
+    /**
+ * A lazy initialization holder, because loading the schemas is slow.
+ */
     private static final class Federation {
         static final KindRegistry REGISTRY = new KindRegistry(FederationKinds.served());
     }

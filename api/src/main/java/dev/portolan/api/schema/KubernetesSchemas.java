@@ -14,9 +14,7 @@ import java.util.function.Function;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The schemas of the standard kinds: definitions as {@code v1.PodSpec}, from a file that is made
- * from the model classes of a Kubernetes client and a table of facts ({@code SchemaGenerator} in
- * this module's tests).
+ * The schemas of the built-in Kubernetes kinds, by definition name such as {@code v1.PodSpec}. They are loaded from a resource that {@code SchemaGenerator}, in this module's tests, generates from the Kubernetes Java client's model classes and a table of merge strategies.
  */
 final class KubernetesSchemas {
     static final String RESOURCE = "kubernetes-schemas.json.gz";
@@ -27,13 +25,16 @@ final class KubernetesSchemas {
     private KubernetesSchemas() {}
 
     /**
-     * @throws IllegalArgumentException when there is no such definition
-     */
+ * Returns the schema of a definition.
+ * @throws IllegalArgumentException if the definition does not exist
+ */
     static Schema schema(String name) {
         return READ.apply(name);
     }
 
-    /** Returns a copy of a definition as it is written. */
+    /**
+ * Returns a copy of a definition's JSON.
+ */
     static JsonNode source(String name) {
         return DEFINITIONS.required(name).deepCopy();
     }
@@ -42,7 +43,9 @@ final class KubernetesSchemas {
         return DEFINITIONS.path(name).path("description").asText();
     }
 
-    /** A reference to a definition, for schemas of other kinds. */
+    /**
+ * Returns a lazy reference to a definition, for use in other schemas.
+ */
     static Schema.Ref ref(String name) {
         return new Schema.Ref(name, () -> schema(name), Optional.empty());
     }

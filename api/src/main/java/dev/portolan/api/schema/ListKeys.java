@@ -11,14 +11,15 @@ import dev.portolan.api.schema.Schema.Structure;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** What identifies the items of a list that is merged item by item. */
+/**
+ * Computes the key that identifies an item in a list whose {@code x-kubernetes-list-type} is {@code map} or {@code set}.
+ */
 public final class ListKeys {
     private ListKeys() {}
 
     /**
-     * The identity of an item: its keys in the order of their names with defaults filled in, the
-     * item itself in a set; a missing node where the item has none of the keys.
-     */
+ * Returns an item's key. In a set this is the item itself. In a map list it is an object of the key fields, sorted by name and defaulted. Returns a missing node for an atomic list, or if the item has no key field.
+ */
     public static JsonNode identity(Sequence sequence, JsonNode item) {
         return switch (sequence.relation()) {
             case SET -> item;

@@ -30,7 +30,9 @@ public final class MemberDefinitions {
         return Document.owning(definition);
     }
 
-    /** Keywords beside a reference, such as a description, override those of its target. */
+    /**
+ * Replaces each {@code $ref} with its target. Sibling keywords, such as a description, override the target's.
+ */
     private static void inlineReferences(JsonNode node) {
         if (node instanceof ObjectNode schema && schema.has("$ref")) {
             JsonNode target = DefinitionFiles.source(schema.remove("$ref").asText());

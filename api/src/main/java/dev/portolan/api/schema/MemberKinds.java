@@ -3,7 +3,9 @@ package dev.portolan.api.schema;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a simulated member serves. */
+/**
+ * The kinds that a simulated member cluster serves.
+ */
 final class MemberKinds {
     private MemberKinds() {}
 

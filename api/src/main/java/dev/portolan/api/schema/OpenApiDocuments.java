@@ -19,28 +19,32 @@ public final class OpenApiDocuments {
     }
 
     /**
-     * A document.
-     *
-     * @param json UTF-8; not to be changed
-     * @param hash of the content: changes when the document does
-     */
-    @SuppressWarnings("ArrayRecordComponent") // one instance a document, never compared
+ * The serialized OpenAPI document of one group version.
+ * @param json UTF-8 bytes, which callers must not modify
+ * @param hash the SHA-256 of the bytes, in hexadecimal
+ */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record Rendered(byte[] json, String hash) {}
 
-    /** Renders every document; takes some hundred milliseconds. */
+    /**
+ * Renders all documents, which takes a few hundred milliseconds.
+ */
     public static OpenApiDocuments of(KindRegistry registry) {
         Map<String, Rendered> documents = OpenApiRenderer.documents(registry);
         return new OpenApiDocuments(OpenApiRenderer.index(documents), documents);
     }
 
-    /** What {@code /openapi/v3} answers: UTF-8 JSON, not to be changed. */
+    /**
+ * Returns the body of {@code /openapi/v3} as UTF-8 JSON. Callers must not modify it.
+ */
     public byte[] index() {
         return index;
     }
 
     /**
-     * @param path of a group and version: {@code api/v1}, {@code apis/apps/v1}
-     */
+ * Returns the document of a group version.
+ * @param path a path such as {@code api/v1} or {@code apis/apps/v1}
+ */
     public Optional<Rendered> document(String path) {
         return Optional.ofNullable(documents.get(path));
     }

@@ -19,7 +19,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Renders OpenAPI v3 documents: the schemas and the paths that kubectl looks kinds up by. */
+/**
+ * Renders an OpenAPI v3 document for each group version, with the schemas and the paths that kubectl uses to look up a kind.
+ */
 final class OpenApiRenderer {
     private static final String LIST_META = "v1.ListMeta";
     private static final List<String> PATCH_PARAMETERS =
@@ -84,7 +86,9 @@ final class OpenApiRenderer {
         return document;
     }
 
-    /** The definition itself, without what a reference says instead. */
+    /**
+ * Returns the referenced definition, ignoring any atomicity override on the reference.
+ */
     private static Schema definition(Schema.Ref ref) {
         return ref.atomic().isPresent() ? KubernetesSchemas.schema(ref.name()) : ref.resolved();
     }
@@ -194,7 +198,7 @@ final class OpenApiRenderer {
         try {
             return Json.mapper().writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a document that cannot be written", e);
+            throw new IllegalStateException("cannot serialize an OpenAPI document", e);
         }
     }
 
@@ -203,7 +207,7 @@ final class OpenApiRenderer {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
             return HexFormat.of().formatHex(digest).toUpperCase(Locale.ROOT);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

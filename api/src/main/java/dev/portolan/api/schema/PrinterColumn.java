@@ -8,19 +8,21 @@ import java.time.Instant;
 
 /**
  * A column of the table that {@code kubectl get} prints.
- *
- * @param type an OpenAPI type: {@code string}, {@code integer}, {@code number}, {@code boolean},
- *     {@code date}
+ * @param type an OpenAPI type: {@code string}, {@code integer}, {@code number}, {@code boolean} or {@code date}
  * @param format an OpenAPI format, or {@code name} for the column with the object's name
- * @param priority 0 for always, more for {@code -o wide} only
- * @param value computes a cell; pure
+ * @param priority 0 to always show the column; higher to show it only with {@code -o wide}
+ * @param value computes the cell for an object
  */
 public record PrinterColumn(
         String name, String type, String format, int priority, String description, Cell value) {
-    /** A cell of a table from an object. */
+    /**
+ * A pure function that computes a table cell from an object.
+ */
     @FunctionalInterface
     public interface Cell {
-        /** Never throws for an object that the schema allows; a value that is not there is null. */
+        /**
+ * Returns the cell, or a JSON null if the value is absent. Must not throw for a schema-valid object.
+ */
         JsonNode of(Document object, Instant now);
     }
 }

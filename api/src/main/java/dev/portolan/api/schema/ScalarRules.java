@@ -14,12 +14,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What a scalar's schema asks of a value. */
+/**
+ * Validates a scalar value against its schema: type, enum, pattern, format and range.
+ */
 final class ScalarRules {
-    /** The JDK's matcher recurses for each repetition of a group. */
+    /**
+ * Prevents a stack overflow: the JDK's regex matcher recurses for each repetition of a group.
+ */
     private static final int MAX_MATCHED_LENGTH = 512;
 
-    /** RFC 3339 as Go reads it. Java also takes lower case, longer years and missing seconds. */
+    /**
+ * RFC 3339 as Go parses it. Java alone would also accept lower case, longer years and missing seconds.
+ */
     private static final Pattern TIME =
             Pattern.compile(
                     "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?(Z|[+-]\\d\\d:\\d\\d)");
@@ -62,8 +68,8 @@ final class ScalarRules {
             case INTEGER -> "a whole number";
             case NUMBER -> "a number";
             case BOOLEAN -> "true or false";
-            case INT_OR_STRING -> "a whole number or a string, as 1 or 25%";
-            case QUANTITY -> "a quantity, as 250m, 1.5, 512Mi, 2G";
+            case INT_OR_STRING -> "a whole number or a string, such as 1 or 25%";
+            case QUANTITY -> "a quantity, such as 250m, 1.5, 512Mi, 2G";
         };
     }
 
@@ -92,7 +98,7 @@ final class ScalarRules {
             case "date-time" ->
                     isTime(value.asText())
                             ? Optional.empty()
-                            : invalid(value, "must be a time, as 2026-01-31T12:00:00Z");
+                            : invalid(value, "must be a time, such as 2026-01-31T12:00:00Z");
             case "byte" ->
                     isBase64(value.asText())
                             ? Optional.empty()
@@ -138,7 +144,7 @@ final class ScalarRules {
 
     private static boolean isTime(String text) {
         try {
-            // A member serves the time in UTC, and Go cannot read a year of other than four digits.
+            // Member clusters serve times in UTC, and Go parses only four-digit years.
             int year = OffsetDateTime.parse(text).withOffsetSameInstant(ZoneOffset.UTC).getYear();
             return TIME.matcher(text).matches() && year >= 0 && year <= 9999;
         } catch (DateTimeException e) {
@@ -148,7 +154,7 @@ final class ScalarRules {
 
     private static boolean isBase64(String text) {
         try {
-            // Go skips line ends, and nothing else. It requires the padding.
+            // Match Go's decoder, which skips only line breaks and requires padding.
             String joined = text.replace("\r", "").replace("\n", "");
             Base64.getDecoder().decode(joined);
             return joined.length() % 4 == 0;

@@ -14,28 +14,27 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The shape of a value, as a Kubernetes structural schema has it: types, and how lists and maps are
- * merged. Immutable; may be recursive through {@link Ref}.
- *
- * @see <a href="https://kubernetes.io/docs/reference/using-api/server-side-apply/#merge-strategy">
- *     Merge strategy</a>
+ * A Kubernetes structural schema: the type of a value, and the merge strategy of its lists and maps. Immutable; may be recursive through {@link Ref}.
+ * @see <a href="https://kubernetes.io/docs/reference/using-api/server-side-apply/#merge-strategy">Merge strategy</a>
  */
 public sealed interface Schema {
-    /** This schema, or what it refers to: never a {@link Ref}. */
+    /**
+ * Returns this schema, or its target if it is a reference. Never returns a {@link Ref}.
+ */
     default Schema resolved() {
         return this;
     }
 
-    /** Whether the value has one owner as a whole. */
+    /**
+ * Returns true if server-side apply owns and replaces the value as a whole.
+ */
     boolean isAtomic();
 
     /**
-     * One string, number or truth value.
-     *
-     * @param format as OpenAPI names it ({@code date-time}, {@code int64}, {@code byte}); may be
-     *     empty
-     * @param allowed the only values, if there are any
-     */
+ * The schema of a string, number or boolean.
+ * @param format the OpenAPI format, such as {@code date-time}, {@code int64} or {@code byte}; may be empty
+ * @param allowed the permitted values; empty to permit any
+ */
     record Scalar(
             Type type,
             String format,
@@ -57,7 +56,9 @@ public sealed interface Schema {
             allowed = List.copyOf(allowed);
         }
 
-        /** A scalar that is bound by its type alone. */
+        /**
+ * Returns a scalar schema that constrains only the type.
+ */
         public static Scalar of(Type type) {
             return new Scalar(
                     type, "", List.of(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -70,12 +71,10 @@ public sealed interface Schema {
     }
 
     /**
-     * A JSON object: named fields, and perhaps others.
-     *
-     * @param fields in the order of their declaration
-     * @param additional the schema of fields without a declaration; where it is empty they are
-     *     unknown
-     */
+ * The schema of a JSON object.
+ * @param fields the declared fields, in declaration order
+ * @param additional the schema of undeclared fields; if empty, they count as unknown fields
+ */
     record Structure(
             SequencedMap<String, Field> fields,
             SequencedSet<String> required,
@@ -87,13 +86,17 @@ public sealed interface Schema {
             required = Collections.unmodifiableSequencedSet(new LinkedHashSet<>(required));
         }
 
-        /** A map of any keys to values of one schema. */
+        /**
+ * Returns the schema of a map with arbitrary keys.
+ */
         public static Structure map(Schema values, boolean atomic) {
             return new Structure(
                     new LinkedHashMap<>(), new LinkedHashSet<>(), Optional.of(values), atomic);
         }
 
-        /** The schema of a field, declared or not; empty where the field is unknown. */
+        /**
+ * Returns the schema of a declared or additional field, or empty for an unknown field.
+ */
         public Optional<Schema> field(String name) {
             Field field = fields.get(name);
             return field == null ? additional : Optional.of(field.schema());
@@ -101,18 +104,25 @@ public sealed interface Schema {
     }
 
     /**
-     * A JSON array.
-     *
-     * @param keys with {@link Relation#MAP}: the fields that identify an item
-     */
+ * The schema of a JSON array.
+ * @param keys the fields that identify an item, for {@link Relation#MAP} only
+ */
     record Sequence(Schema items, Relation relation, List<String> keys) implements Schema {
-        /** How the items belong together. */
+        /**
+ * The values of {@code x-kubernetes-list-type}.
+ */
         public enum Relation {
-            /** The list is one value. */
+            /**
+ * The list is replaced as a whole.
+ */
             ATOMIC,
-            /** Scalars, each at most once. */
+            /**
+ * The items are unique scalars.
+ */
             SET,
-            /** Objects, identified by their keys. */
+            /**
+ * The items are objects, identified by their key fields.
+ */
             MAP
         }
 
@@ -120,7 +130,7 @@ public sealed interface Schema {
             keys = List.copyOf(keys);
             if ((relation == Relation.MAP) == keys.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "a list of relation " + relation + " with keys " + keys);
+                        "list type " + relation + " is inconsistent with the map keys " + keys);
             }
         }
 
@@ -131,13 +141,14 @@ public sealed interface Schema {
     }
 
     /**
-     * Any JSON value.
-     *
-     * @param isAtomic whether it has one owner; else its objects are granular, its lists atomic
-     */
+ * A schema that accepts any JSON value.
+ * @param isAtomic true if the value is owned as a whole; otherwise its objects are granular and its lists are atomic
+ */
     record Any(boolean isAtomic) implements Schema {}
 
-    /** A schema by the name of its definition. */
+    /**
+ * A lazily resolved reference ({@code $ref}) to a named definition.
+ */
     final class Ref implements Schema {
         private final String name;
         private final Supplier<Schema> target;
@@ -145,9 +156,9 @@ public sealed interface Schema {
         private volatile @Nullable Schema resolved;
 
         /**
-         * @param target gives the definition; called once it is needed
-         * @param atomic what counts instead of the definition's own relation
-         */
+ * @param target supplies the definition on first use
+ * @param atomic if present, overrides whether the definition is atomic
+ */
         public Ref(String name, Supplier<Schema> target, Optional<Boolean> atomic) {
             this.name = name;
             this.target = target;
@@ -158,7 +169,9 @@ public sealed interface Schema {
             return name;
         }
 
-        /** What this reference says instead of its definition. */
+        /**
+ * Returns the atomicity that this reference sets in place of its definition's, if any.
+ */
         public Optional<Boolean> atomic() {
             return atomic;
         }

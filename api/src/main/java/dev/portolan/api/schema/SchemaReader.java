@@ -21,23 +21,23 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Reads schemas from OpenAPI v3 with Kubernetes' extensions ({@code x-kubernetes-list-type} and so
- * on): the language of CustomResourceDefinitions.
+ * Parses a {@link Schema} from OpenAPI v3 with the Kubernetes extensions that CustomResourceDefinitions use, such as {@code x-kubernetes-list-type}.
  */
 final class SchemaReader {
     private static final String PREFIX = "#/components/schemas/";
     private final Function<String, Schema> definitions;
 
     /**
-     * @param definitions gives a schema by the name of its definition; called late
-     */
+ * @param definitions looks up a schema by definition name; called when a reference is first resolved
+ */
     SchemaReader(Function<String, Schema> definitions) {
         this.definitions = definitions;
     }
 
     /**
-     * @throws IllegalArgumentException when {@code node} is not a structural schema
-     */
+ * Parses a schema.
+ * @throws IllegalArgumentException if {@code node} is not a structural schema
+ */
     Schema read(JsonNode node) {
         if (node.has("$ref")) {
             return ref(node.get("$ref").asText(), node);
@@ -176,7 +176,9 @@ final class SchemaReader {
         return node.path("x-kubernetes-preserve-unknown-fields").asBoolean();
     }
 
-    /** The definitions of one document, by name, read when they are first needed. */
+    /**
+ * Returns a thread-safe lookup by name that parses each definition on first use.
+ */
     static Function<String, Schema> definitions(ObjectNode schemas) {
         Map<String, Schema> known = new ConcurrentHashMap<>();
         return new Function<>() {

@@ -17,14 +17,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks an object against its schema and finds every problem at once. A field that is null counts
- * as absent, as in Kubernetes. Pure.
+ * Validates an object against its schema and reports all problems together. A null field counts as absent, as in Kubernetes. Has no side effects.
  */
 public final class SchemaValidator {
-    /** A report names at most this many problems, and as many unknown fields. */
+    /**
+ * The maximum number of problems in a report, and separately of unknown fields.
+ */
     public static final int MAX_PROBLEMS = 100;
 
-    /** Loops copy these maps into hash tables that take quadratic time for colliding keys. */
+    /**
+ * Controllers copy these maps into hash tables that take quadratic time for colliding keys.
+ */
     private static final Set<String> SMALL_MAPS =
             Set.of(
                     "labels",
@@ -42,7 +45,9 @@ public final class SchemaValidator {
 
     private SchemaValidator() {}
 
-    /** What {@code schema} says of {@code value}. */
+    /**
+ * Returns the unknown fields and invalid values in {@code value}.
+ */
     public static ValidationReport validate(Schema schema, JsonNode value) {
         SchemaValidator validator = new SchemaValidator();
         validator.check(schema, value, FieldPath.ROOT);

@@ -19,8 +19,8 @@ final class SchemaWriter {
     private final Consumer<Schema.Ref> references;
 
     /**
-     * @param references is told of every reference that is written
-     */
+ * @param references called for each reference that is written
+ */
     SchemaWriter(Consumer<Schema.Ref> references) {
         this.references = references;
     }
@@ -129,7 +129,7 @@ final class SchemaWriter {
 
     private void ref(Schema.Ref ref, ObjectNode node) {
         references.accept(ref);
-        // Keywords beside $ref are not read in OpenAPI 3.0; hence the detour.
+        // OpenAPI 3.0 ignores siblings of $ref, so wrap the reference in allOf.
         node.putArray("allOf").addObject().put("$ref", PREFIX + ref.name());
         ref.atomic()
                 .ifPresent(atomic ->

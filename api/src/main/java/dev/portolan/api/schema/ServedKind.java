@@ -11,18 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A kind in one version as an API server serves it: what discovery says of it, the schema of its
- * objects and how they are printed.
- *
- * @param type its group and plural
- * @param names what else it is called
- * @param namespaced whether its objects live in namespaces
- * @param origin what kind of patches its objects take
- * @param hasStatus whether there is a subresource {@code status}
- * @param scale where the subresource {@code scale} finds its numbers, if there is one
- * @param columns of {@code kubectl get}, the name first
- * @param definition the name of its schema in OpenAPI documents
- * @param description one sentence for {@code kubectl explain}
+ * One version of a kind that an API server serves, with its discovery information, schema and printer columns.
+ * @param type the API group and plural name
+ * @param names the singular name, short names, categories and list kind
+ * @param namespaced true if the objects are namespace-scoped
+ * @param origin whether the kind is built in or defined by a CRD
+ * @param hasStatus true if the kind has a {@code status} subresource
+ * @param scale the field paths of the {@code scale} subresource, if the kind has one
+ * @param columns the columns of {@code kubectl get}
+ * @param definition the name of the schema in OpenAPI documents
+ * @param description the summary that {@code kubectl explain} shows
  */
 public record ServedKind(
         ResourceType type,
@@ -38,19 +36,24 @@ public record ServedKind(
         String description,
         Schema schema) {
 
-    /** Where a schema comes from. */
+    /**
+ * The source of a kind's schema, which determines patching and defaulting.
+ */
     public enum Origin {
-        /** A kind of Kubernetes itself: takes every kind of patch, is not given defaults here. */
+        /**
+ * A built-in Kubernetes kind. Supports all patch types, and is stored without schema defaults.
+ */
         BUILT_IN,
-        /** Defined by an extension: takes no strategic merge patch, is given its defaults. */
+        /**
+ * A kind defined by a CRD. Does not support strategic merge patch, and is stored with schema defaults.
+ */
         CUSTOM
     }
 
     /**
-     * The other names of a kind.
-     *
-     * @param categories groups of kinds that kubectl knows by one name, as {@code all}
-     */
+ * The alternative names of a kind.
+ * @param categories the kubectl categories that include the kind, such as {@code all}
+ */
     public record Names(
             String singular, List<String> shortNames, List<String> categories, String listKind) {
         public Names {
@@ -60,10 +63,9 @@ public record ServedKind(
     }
 
     /**
-     * Paths of field names, as {@code .spec.replicas}.
-     *
-     * @param labelSelector of the selector as text or object; empty where there is none
-     */
+ * The field paths behind the {@code scale} subresource, such as {@code .spec.replicas}.
+ * @param labelSelector the path of the selector, which may be a string or an object; empty if there is none
+ */
     public record ScalePaths(String specReplicas, String statusReplicas, String labelSelector) {}
 
     public ServedKind {
@@ -78,7 +80,9 @@ public record ServedKind(
         return type.plural();
     }
 
-    /** {@code apps/v1}, or {@code v1} for the core group. */
+    /**
+ * Returns the group version, such as {@code apps/v1}, or {@code v1} for the core group.
+ */
     public String apiVersion() {
         return group().isEmpty() ? version : group() + "/" + version;
     }
@@ -87,7 +91,9 @@ public record ServedKind(
         return origin == Origin.BUILT_IN;
     }
 
-    /** One row of the table, in the order of the columns. A cell that fails says so. */
+    /**
+ * Returns an object's table row, in column order. A cell that cannot be computed contains the error.
+ */
     public List<JsonNode> cells(Document object, Instant now) {
         return columns.stream().map(column -> cell(column, object, now)).toList();
     }
@@ -96,7 +102,7 @@ public record ServedKind(
         try {
             return column.value().of(object, now);
         } catch (RuntimeException e) {
-            // A row that cannot be printed must not hide the others.
+            // One malformed object must not fail the whole table.
             return TextNode.valueOf("<error: " + e.getMessage() + ">");
         }
     }

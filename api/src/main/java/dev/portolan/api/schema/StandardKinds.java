@@ -15,7 +15,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The kinds of Kubernetes itself that Portolan knows. */
+/**
+ * The table of built-in Kubernetes kinds that Portolan supports.
+ */
 final class StandardKinds {
     private static final List<String> ALL = List.of("all");
     private static final ScalePaths SCALE =
@@ -23,7 +25,9 @@ final class StandardKinds {
 
     private StandardKinds() {}
 
-    /** In the order of discovery. */
+    /**
+ * Returns the kinds in discovery order.
+ */
     static List<ServedKind> all() {
         return List.of(
                         cluster("", "v1", "namespaces", "Namespace")
@@ -180,7 +184,9 @@ final class StandardKinds {
         return new Row(group, version, plural, kind, false);
     }
 
-    /** One line of the table above, filled in from left to right. */
+    /**
+ * A builder for one entry of the table.
+ */
     private static final class Row {
         private final ResourceType type;
         private final String version;

@@ -8,8 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Bounds on a JSON tree from a client. Within them, recursion is safe, a copy takes a few MiB, and
- * the stored text can be parsed again. An instance sums over all trees that it checks.
+ * Size and depth limits for JSON from clients. Within them, recursion is safe, a copy takes a few MiB, and the stored text can be parsed again. An instance accumulates the sizes of all trees that it checks. Not thread-safe.
  */
 public final class TreeLimits {
     public static final int MAX_DEPTH = 100;
@@ -20,7 +19,9 @@ public final class TreeLimits {
     private int values;
     private long characters;
 
-    /** Adds a tree, and returns the first bound that is broken, as "has more than ...". */
+    /**
+ * Adds a tree to the totals, and describes the first exceeded limit in the form "has more than ...".
+ */
     public Optional<String> check(JsonNode tree) {
         return Optional.ofNullable(visit(tree, 0));
     }

@@ -3,10 +3,9 @@ package dev.portolan.api.schema;
 import java.util.List;
 
 /**
- * What a schema says of an object: all of it at once.
- *
- * @param unknownFields paths of fields that the schema does not know, as {@code spec.clusterz}
- * @param problems values that the schema does not allow
+ * The result of validating an object against its schema.
+ * @param unknownFields the paths of fields that the schema does not define, such as {@code spec.clusterz}
+ * @param problems the values that violate the schema
  */
 public record ValidationReport(List<String> unknownFields, List<Problem> problems) {
     public ValidationReport {
@@ -15,14 +14,15 @@ public record ValidationReport(List<String> unknownFields, List<Problem> problem
     }
 
     /**
-     * One value that is wrong.
-     *
-     * @param field its path, as {@code spec.template.spec.containers[0].resources.requests[cpu]}
-     * @param message what is wrong and what would be right
-     */
+ * An invalid or missing value.
+ * @param field the field path, such as {@code spec.template.spec.containers[0].resources.requests[cpu]}
+ * @param message a description of the error and of the expected value
+ */
     public record Problem(String field, Cause cause, String message) {}
 
-    /** The reasons of a Status' causes. */
+    /**
+ * The cause types of a Kubernetes Status, spelled as on the wire.
+ */
     public enum Cause {
         FieldValueRequired,
         FieldValueInvalid,
@@ -35,12 +35,16 @@ public record ValidationReport(List<String> unknownFields, List<Problem> problem
         return unknownFields.isEmpty() && problems.isEmpty();
     }
 
-    /** One warning for each unknown field, as {@code fieldValidation=Warn} sends them. */
+    /**
+ * Returns one warning per unknown field, for {@code fieldValidation=Warn}.
+ */
     public List<String> warnings() {
         return unknownFields.stream().map(path -> "unknown field \"" + path + "\"").toList();
     }
 
-    /** The message of the refusal with {@code fieldValidation=Strict}. */
+    /**
+ * Returns the error message for {@code fieldValidation=Strict}.
+ */
     public String strictError() {
         return "strict decoding error: " + String.join(", ", warnings());
     }

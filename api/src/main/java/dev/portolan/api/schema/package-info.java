@@ -1,7 +1,5 @@
 /**
- * The kinds that an API server serves: their names, schemas, printer columns and OpenAPI documents,
- * and what follows from a schema: validation, pruning and defaults. Everything in here is immutable
- * or pure.
+ * The kinds that an API server serves, with their names, schemas and OpenAPI documents, and schema-driven validation, pruning and defaulting. Start with {@code KindRegistry}.
  */
 @NullMarked
 package dev.portolan.api.schema;

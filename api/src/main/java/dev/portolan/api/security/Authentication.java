@@ -1,13 +1,21 @@
 package dev.portolan.api.security;
 
-/** What is known of a caller. */
+/**
+ * The result of authenticating a request.
+ */
 public sealed interface Authentication {
-    /** The caller has proven to be somebody. */
+    /**
+ * The client presented valid credentials.
+ */
     record Authenticated(Identity identity) implements Authentication {}
 
-    /** The caller has not said who it is. */
+    /**
+ * The client presented no credentials.
+ */
     record Anonymous() implements Authentication {}
 
-    /** The caller has shown something that does not count. */
+    /**
+ * The client presented invalid credentials.
+ */
     record Refused(String why) implements Authentication {}
 }

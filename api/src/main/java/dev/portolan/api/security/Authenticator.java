@@ -22,12 +22,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Tells who calls, by a bearer token or by a client certificate that TLS has verified. A
- * certificate's common name is the user and its organisations are the groups; a token counts before
- * a certificate.
+ * Authenticates a request by its bearer token or its TLS-verified client certificate. A token takes precedence. As in Kubernetes, a certificate's common name is the user and its organizations are the groups.
  */
 public final class Authenticator {
-    /** The prefix of the names of control nodes and agents. */
+    /**
+ * The prefix of the URI subject alternative names of control nodes and agents.
+ */
     private static final String NODE = "portolan://";
 
     private final BearerTokens tokens;
@@ -72,10 +72,10 @@ public final class Authenticator {
     }
 
     /**
-     * @param authorization the header of that name
-     * @param peer the caller's verified certificate chain, its own first; empty where it showed
-     *     none; asked only where there is no such header
-     */
+ * Authenticates a request without blocking.
+ * @param authorization the value of the Authorization header
+ * @param peer supplies the verified client certificate chain, leaf first, or an empty list; called only if the header is absent
+ */
     public Authentication authenticate(
             Optional<String> authorization, Supplier<List<X509Certificate>> peer) {
         if (authorization.isPresent()) {
@@ -118,7 +118,9 @@ public final class Authenticator {
                 new Identity(names.getFirst(), values(subject, BCStyle.O)).authenticated());
     }
 
-    /** As {@link CertificateAuthority#issueNode} makes them. */
+    /**
+ * Returns true for certificates from {@link CertificateAuthority#issueNode} or {@link CertificateAuthority#issueAgent}.
+ */
     private static boolean isOfNode(X509Certificate certificate) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
@@ -129,7 +131,7 @@ public final class Authenticator {
                                             && name.getLast() instanceof String uri
                                             && uri.startsWith(NODE));
         } catch (CertificateParsingException e) {
-            // What cannot be read names nobody: no reason to believe the rest.
+            // Fail closed: a certificate with unreadable names is not accepted as a user's.
             return true;
         }
     }
@@ -141,7 +143,9 @@ public final class Authenticator {
                 .toList();
     }
 
-    /** As it was meant, without the escapes of a printed name. */
+    /**
+ * Returns the raw attribute value, without distinguished name escaping.
+ */
     private static String plainText(ASN1Encodable value) {
         return value instanceof ASN1String text ? text.getString() : value.toString();
     }

@@ -9,8 +9,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A set of bearer tokens and whom they stand for. Keeps digests alone, so that neither memory nor
- * the time that a comparison takes gives a token away.
+ * The static bearer tokens and their identities. Stores only SHA-256 digests, so that neither a memory dump nor lookup timing reveals a token. Thread-safe.
  */
 public final class BearerTokens {
     public static final BearerTokens NONE = new BearerTokens(Map.of());
@@ -25,10 +24,12 @@ public final class BearerTokens {
                                         entry -> digest(entry.getKey()), Map.Entry::getValue));
     }
 
-    /** Replaces all tokens at once, from any thread. Requests in progress go on. */
+    /**
+ * Replaces all tokens atomically. Requests in flight are not interrupted.
+ */
     public void replaceWith(BearerTokens other) {
         if (equals(NONE)) {
-            throw new IllegalStateException("the shared empty set cannot change");
+            throw new IllegalStateException("BearerTokens.NONE cannot be modified");
         }
         byDigest = other.byDigest;
     }

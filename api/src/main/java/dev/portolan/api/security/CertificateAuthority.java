@@ -39,23 +39,28 @@ import java.util.Date;
 import java.util.List;
 
 /**
- * Signs the certificates of one control cluster or one member: of servers, for names and addresses,
- * and of clients, for users and groups. Its own key lies in a folder, or in memory only.
- * Thread-safe; making a client's key takes a tenth of a second.
+ * The certificate authority of a control cluster or a member cluster. Issues server, client, node and agent certificates. Its key is stored in a directory or only in memory.
+ * 
+ * <p>Thread-safe. Generating a client key takes about 100 ms.
  */
 public final class CertificateAuthority {
     private static final Duration OWN_VALIDITY = Duration.ofDays(3650);
     private static final Duration ISSUED_VALIDITY = Duration.ofDays(365);
     private static final Duration AGENT_VALIDITY = Duration.ofDays(90);
 
-    /** Certificates count from a little earlier, for clients whose clocks are behind. */
+    /**
+ * Certificates are backdated by this amount, for clients whose clocks are behind.
+ */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
-    /** The kinds of keys that are made here. */
     private enum KeyKind {
-        /** For authorities and servers: made in a few milliseconds. */
+        /**
+ * Used for authorities and servers. Generating a key takes a few milliseconds.
+ */
         EC("EC", 256),
-        /** For clients, some of whose libraries read no other. */
+        /**
+ * Used for clients, because some client libraries read only RSA keys.
+ */
         RSA("RSA", 2048);
 
         private final String algorithm;
@@ -79,7 +84,9 @@ public final class CertificateAuthority {
         this.clock = clock;
     }
 
-    /** An authority that is gone with the process. */
+    /**
+ * Creates a self-signed certificate authority that is not persisted.
+ */
     public static CertificateAuthority inMemory(String name, InstantSource clock) {
         KeyPair keys = newKeys(KeyKind.EC);
         X500Name self = new X500Name("CN=" + name);
@@ -100,27 +107,21 @@ public final class CertificateAuthority {
             return new CertificateAuthority(
                     sign(builder, keys.getPrivate()), keys.getPrivate(), clock);
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
-            throw new CertificateAuthorityException("cannot make the authority " + name, e);
+            throw new CertificateAuthorityException("cannot create the certificate authority " + name, e);
         }
     }
 
     /**
-     * The authority whose {@code ca.crt} and {@code ca.key} lie in {@code folder}; made there, with
-     * the key readable by its owner alone, when neither exists.
-     *
-     * @throws CertificateAuthorityException when only one of the files is there, or one cannot be
-     *     read or written
-     */
+ * Loads {@code ca.crt} and {@code ca.key} from a directory, or creates them with owner-only permissions if neither exists.
+ * @throws CertificateAuthorityException if only one of the files exists, or a file cannot be read or written
+ */
     public static CertificateAuthority in(Path folder, String name, InstantSource clock) {
         Path certificateFile = folder.resolve("ca.crt");
         Path keyFile = folder.resolve("ca.key");
         boolean hasCertificate = Files.exists(certificateFile);
         if (hasCertificate != Files.exists(keyFile)) {
             throw new CertificateAuthorityException(
-                    (hasCertificate ? keyFile : certificateFile)
-                            + " is missing beside "
-                            + (hasCertificate ? certificateFile : keyFile)
-                            + ": restore it, or remove both for a new authority");
+                    (hasCertificate ? keyFile : certificateFile) + " is missing although " + (hasCertificate ? certificateFile : keyFile) + " exists: restore it, or remove both to create a new certificate authority");
         }
         if (hasCertificate) {
             return new CertificateAuthority(
@@ -135,17 +136,17 @@ public final class CertificateAuthority {
         return made;
     }
 
-    /** The authority's own certificate: what clients trust. */
+    /**
+ * Returns the CA certificate that clients must trust, as PEM.
+ */
     public String certificatePem() {
         return Pem.of(certificate);
     }
 
     /**
-     * A certificate for a server.
-     *
-     * @param names host names and IP addresses under which it is reached; the first is the common
-     *     name
-     */
+ * Issues a server certificate.
+ * @param names the server's host names and IP addresses; the first becomes the common name
+ */
     public IssuedCertificate issueServer(List<String> names) {
         X500Name subject =
                 new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, names.getFirst()).build();
@@ -161,11 +162,9 @@ public final class CertificateAuthority {
     }
 
     /**
-     * A certificate for a program that both calls and is called by others of its kind, such as a
-     * node of a control cluster.
-     *
-     * @param name by which the others know it, its one subject alternative name
-     */
+ * Issues a certificate for mutual TLS between peers such as control nodes, valid for both server and client authentication.
+ * @param name the peer's identity, which becomes the only subject alternative name
+ */
     public IssuedCertificate issueNode(URI name) {
         return issue(
                 KeyKind.EC,
@@ -177,7 +176,9 @@ public final class CertificateAuthority {
                 new GeneralName(GeneralName.uniformResourceIdentifier, name.toString()));
     }
 
-    /** A certificate with which a client is {@code identity}. */
+    /**
+ * Issues a client certificate with the user as common name and the groups as organizations.
+ */
     public IssuedCertificate issueClient(Identity identity) {
         X500NameBuilder subject =
                 new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, identity.user());
@@ -187,9 +188,8 @@ public final class CertificateAuthority {
     }
 
     /**
-     * Returns a client certificate, PEM, for the key of a member's agent. Its name {@code
-     * portolan://members/NAME/agent} is refused by the Kubernetes API, by gRPC and by Raft peers.
-     */
+ * Issues a PEM client certificate for the key of a member's agent. The Kubernetes API, gRPC and Raft peers all reject its name, {@code portolan://members/NAME/agent}.
+ */
     public String issueAgent(ClusterName member, PublicKey agentKey) {
         return certify(
                 agentKey,
@@ -202,9 +202,8 @@ public final class CertificateAuthority {
     }
 
     /**
-     * Returns true after two thirds of an issued certificate's lifetime, or if the clock went back
-     * before it.
-     */
+ * Returns true after two thirds of an issued certificate's lifetime, or if the clock is before its start.
+ */
     boolean isDueForRenewal(X509Certificate issued) {
         Instant now = clock.instant();
         return now.isBefore(issued.getNotBefore().toInstant())

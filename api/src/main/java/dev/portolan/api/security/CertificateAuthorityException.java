@@ -1,8 +1,7 @@
 package dev.portolan.api.security;
 
 /**
- * Certificates or kubeconfigs could not be read, made or written. The message names the file, where
- * there is one.
+ * Thrown when a certificate, key or kubeconfig cannot be read, created or written. The message names the file, if there is one.
  */
 public final class CertificateAuthorityException extends RuntimeException {
     private static final long serialVersionUID = 1L;

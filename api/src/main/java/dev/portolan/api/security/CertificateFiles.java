@@ -35,11 +35,9 @@ public final class CertificateFiles {
     }
 
     /**
-     * Reads the files again. Blocking.
-     *
-     * @throws CertificateAuthorityException if they are unusable, as when only one is replaced yet;
-     *     the last pair stays in use
-     */
+ * Reloads the files. Blocks on I/O.
+ * @throws CertificateAuthorityException if they are unusable, for example if only one has been replaced so far; the previous pair stays in use
+ */
     public void reload() {
         IssuedCertificate pem = read();
         if (!pem.equals(loaded.pem())) {

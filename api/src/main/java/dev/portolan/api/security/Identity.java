@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A caller: a user's name and groups, as Kubernetes has them.
- *
- * @param user the common name of a client certificate, or the name that a token stands for
- * @param groups the organisations of the certificate, or the token's groups
+ * The Kubernetes user name and groups of an API client.
+ * @param user the common name of the client certificate, or the token's user
+ * @param groups the organizations of the client certificate, or the token's groups
  */
 public record Identity(String user, List<String> groups) implements UserInfo {
 
-    /** The group of all who have proven who they are. */
+    /**
+ * The group that every authenticated user belongs to.
+ */
     public static final String EVERYBODY = "system:authenticated";
 
     public static final Identity ANONYMOUS =
@@ -21,19 +22,23 @@ public record Identity(String user, List<String> groups) implements UserInfo {
 
     public Identity {
         if (user.isBlank()) {
-            throw new IllegalArgumentException("an identity needs a user's name");
+            throw new IllegalArgumentException("the user name must not be blank");
         }
         groups = List.copyOf(groups);
     }
 
-    /** The same with the group of all who have proven who they are. */
+    /**
+ * Returns this identity with the group {@code system:authenticated} added.
+ */
     public Identity authenticated() {
         return groups.contains(EVERYBODY)
                 ? this
                 : new Identity(user, Stream.concat(groups.stream(), Stream.of(EVERYBODY)).toList());
     }
 
-    /** An administrator of this name. */
+    /**
+ * Returns a user in the group {@code system:masters}.
+ */
     public static Identity administrator(String user) {
         return new Identity(user, List.of(ADMINISTRATORS));
     }

@@ -3,12 +3,9 @@ package dev.portolan.api.security;
 import dev.portolan.model.net.TlsIdentity;
 
 /**
- * A certificate and its private key, both as PEM text. The key is in PKCS#8: RSA for a client,
- * which every library of the field can read, and on the curve P-256 for a server.
- *
- * @param certificatePem the certificate, followed by those between it and the authority (none at
- *     present)
- * @param privateKeyPem a secret
+ * A certificate and its private key, as PEM text. {@link CertificateAuthority} issues PKCS#8 keys: RSA for clients, which all common libraries read, and P-256 for servers.
+ * @param certificatePem the leaf certificate, followed by any intermediates
+ * @param privateKeyPem the private key, which must be kept secret
  */
 public record IssuedCertificate(String certificatePem, String privateKeyPem) {
 
@@ -17,7 +14,9 @@ public record IssuedCertificate(String certificatePem, String privateKeyPem) {
         return TlsIdentity.parse(where, certificatePem, privateKeyPem);
     }
 
-    /** Names the certificate only, so that a key never gets into a log. */
+    /**
+ * Omits the private key, so that it cannot reach a log.
+ */
     @Override
     public String toString() {
         return "IssuedCertificate[" + certificatePem.length() + " characters of PEM, key hidden]";

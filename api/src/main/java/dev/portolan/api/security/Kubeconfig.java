@@ -5,14 +5,15 @@ import java.nio.file.Path;
 import java.util.Base64;
 
 /**
- * What kubectl needs to reach one server.
- *
- * @param name of the cluster, the user and the context in the file
- * @param server {@code https://host:port}
- * @param authorityPem the certificate that the server's is signed by
+ * A generated kubeconfig with one cluster, user and context.
+ * @param name the name of the cluster, the user and the context
+ * @param server the server URL, {@code https://host:port}
+ * @param authorityPem the certificate of the authority that signed the server's certificate
  */
 public record Kubeconfig(String name, String server, String authorityPem, Credentials credentials) {
-    /** How its user proves who it is. */
+    /**
+ * The user's credentials: a bearer token or a client certificate.
+ */
     public sealed interface Credentials {}
 
     public record Token(String token) implements Credentials {
@@ -24,7 +25,9 @@ public record Kubeconfig(String name, String server, String authorityPem, Creden
 
     public record ClientCertificate(IssuedCertificate certificate) implements Credentials {}
 
-    /** The file's content, YAML. */
+    /**
+ * Returns the content of the kubeconfig file.
+ */
     public String toYaml() {
         return """
         apiVersion: v1
@@ -49,10 +52,9 @@ public record Kubeconfig(String name, String server, String authorityPem, Creden
     }
 
     /**
-     * Writes it to a file that its owner alone can read.
-     *
-     * @throws CertificateAuthorityException when that is not possible
-     */
+ * Writes the kubeconfig to a file that only its owner can read.
+ * @throws CertificateAuthorityException if the file cannot be written
+ */
     public void write(Path file) {
         PrivateFiles.write(file, toYaml());
     }

@@ -61,9 +61,8 @@ final class OidcKeyLoop implements AutoCloseable {
     }
 
     /**
-     * Runs {@code then} after the next fetch, successful or not. Returns false if too many wait
-     * already.
-     */
+ * Requests a fetch and runs the callback after it, even if it fails. Returns false if too many callbacks are pending.
+ */
     boolean refresh(Runnable then) {
         return waiting.offer(then);
     }
@@ -115,7 +114,7 @@ final class OidcKeyLoop implements AutoCloseable {
             HttpResponse<String> response =
                     pending.get(FETCH_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (response.statusCode() != 200) {
-                throw new IOException(url + " answered " + response.statusCode());
+                throw new IOException(url + " returned status " + response.statusCode());
             }
             return response.body();
         } catch (ExecutionException | TimeoutException e) {

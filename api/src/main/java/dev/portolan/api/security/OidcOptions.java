@@ -7,11 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The rules for ID tokens, with the meaning of kube-apiserver's {@code --oidc-*} flags.
- *
- * @param caFile the issuer's certificate authorities, PEM; empty for the system's
- * @param usernamePrefix used literally; empty for none
- * @param signingAlgorithms JOSE names of asymmetric algorithms
+ * The OpenID Connect settings, with the meaning of kube-apiserver's {@code --oidc-*} flags.
+ * @param caFile a PEM file with the issuer's certificate authorities; empty to use the system trust store
+ * @param usernamePrefix prepended literally to user names; empty for no prefix
+ * @param signingAlgorithms the JOSE names of the accepted asymmetric algorithms
  */
 public record OidcOptions(
         URI issuerUrl,

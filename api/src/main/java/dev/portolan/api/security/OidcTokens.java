@@ -54,15 +54,16 @@ public final class OidcTokens implements AutoCloseable {
         processor.setJWTClaimsSetVerifier((claims, _) -> checkClaims(claims));
     }
 
-    /** Returns the verdict on a token; empty if it is not a signed JWT of this issuer. */
+    /**
+ * Verifies a token. Returns empty if it is not a signed JWT from this issuer.
+ */
     Optional<Authentication> authenticate(String token) {
         return parse(token).map(this::verify);
     }
 
     /**
-     * Returns true if the token's key is unknown and {@code then} will run after the keys are
-     * fetched again.
-     */
+ * Requests a key refresh if the token's key is unknown. Returns true if the callback will run after that refresh.
+ */
     boolean fetchKeyFor(String token, Runnable then) {
         return parse(token).filter(this::lacksKey).isPresent() && keys.refresh(then);
     }

@@ -9,15 +9,16 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Writes files that hold secrets: readable by their owner alone, and whole or not at all. */
+/**
+ * Writes files that hold secrets, atomically and with owner-only permissions.
+ */
 public final class PrivateFiles {
     private PrivateFiles() {}
 
     /**
-     * Replaces the file durably, and creates its folder if needed.
-     *
-     * @throws CertificateAuthorityException naming the file, if it cannot be written
-     */
+ * Replaces the file durably, and creates its directory if needed.
+ * @throws CertificateAuthorityException naming the file, if it cannot be written
+ */
     public static void write(Path file, String text) {
         Path folder = file.toAbsolutePath().getParent();
         if (folder == null) {

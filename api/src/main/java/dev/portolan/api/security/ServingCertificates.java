@@ -10,10 +10,7 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The certificates of one listener. A client that asks for a name of the certificate from files
- * gets that one (SNI, as with kube-apiserver's {@code --tls-sni-cert-key}). All others get a
- * self-issued one, which the first handshake after two thirds of its lifetime renews in a few
- * milliseconds. Thread-safe.
+ * Selects a listener's server certificate for each handshake. A client whose SNI name matches the externally managed certificate gets that one, as with kube-apiserver's {@code --tls-sni-cert-key}. Other clients get a self-issued certificate. The first handshake after two thirds of its lifetime renews it, which takes a few milliseconds. Thread-safe.
  */
 public final class ServingCertificates {
     private final CertificateAuthority authority;

@@ -1,7 +1,5 @@
 /**
- * Who is calling: the certificate authority of a control cluster, the certificates and kubeconfigs
- * that it hands out, and the reading of bearer tokens and client certificates into an identity.
- * What a caller may do is decided elsewhere.
+ * Authentication and TLS: the certificate authority, the certificates and kubeconfigs that it issues, and the verification of bearer tokens, OIDC tokens and client certificates. Authorization is in {@code dev.portolan.api.access}.
  */
 @NullMarked
 package dev.portolan.api.security;

@@ -24,7 +24,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 import java.util.Map;
 
-/** Roles and bindings by hand: what they allow, and to whom. */
+/**
+ * Tests RBAC decisions against hand-written roles and bindings.
+ */
 final class PermissionsTest {
     private static final Namespace TEAM = new Namespace("team");
     private static final Identity ALICE = new Identity("alice", List.of("dev"));

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Three replicas of one core run on fra, of eight that the quota admits; another has two cores. */
+/**
+ * Tests against a quota of eight CPUs. The workload runs three replicas of one CPU each, and another workload uses two CPUs.
+ */
 class QuotaGrowthTest {
     private static final KindRegistry KINDS = KindRegistry.federation();
 
@@ -22,10 +24,10 @@ class QuotaGrowthTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                // cpu of a pod before | after | replicas then | what is refused
+                // old CPU request | new CPU request | new replica count | expected error
                 "1 | 2    | 3 | ''",
                 "1 | 2100m | 3 | quota team of namespace shop: 2 of 8 cpu used by others, 6300m"
-                        + " asked for by the 3 that run",
+                        + " asked for by the 3 running replicas",
                 "1 | 1    | 9 | ''",
                 "1 | 500m | 9 | ''"
             })

@@ -23,7 +23,9 @@ class FlowControlTest {
     private static final long SECOND = 1_000_000_000;
     private static final int MIB = 1 << 20;
 
-    /** Refills so slowly that no test sees it, and never queues. */
+    /**
+ * Uses a negligible refill rate and no queueing, so results do not depend on timing.
+ */
     private FlowControl flow = withBurst(Duration.ofSeconds(10));
 
     @Test

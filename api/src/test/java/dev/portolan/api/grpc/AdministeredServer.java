@@ -24,7 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** The gRPC API over TLS without objects, known to an administrator and to somebody else. */
+/**
+ * A test gRPC server with an empty store, and a client for it. It has tokens for an administrator and for a user without roles.
+ */
 final class AdministeredServer implements AutoCloseable {
     static final String ADMIN = "admin-token";
     static final String ALICE = "alice-token";

@@ -27,7 +27,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
-/** Backups over TLS, seen by the Vert.x client. */
+/**
+ * Tests {@code BackupService} over TLS with the Vert.x client.
+ */
 final class BackupServiceIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final CreateBackupRequest REQUEST = CreateBackupRequest.getDefaultInstance();
@@ -37,7 +39,9 @@ final class BackupServiceIT {
             new AdministeredServer(new FakeControlCluster(), blocks);
     private final GrpcCalls calls = server.calls();
 
-    /** Writes blocks of chance, and remembers how that went. */
+    /**
+ * Writes blocks of random bytes, and records their checksum and the outcome.
+ */
     private static final class Blocks implements Backups {
         private static final int SIZE = 100_000;
 
@@ -49,7 +53,7 @@ final class BackupServiceIT {
         @Override
         public void write(OutputStream target) throws IOException {
             if (wanted == 0) {
-                throw new StoreException(StoreException.Reason.UNAVAILABLE, "nobody leads");
+                throw new StoreException(StoreException.Reason.UNAVAILABLE, "no leader");
             }
             Random random = new Random(1);
             byte[] block = new byte[SIZE];
@@ -60,7 +64,7 @@ final class BackupServiceIT {
                     written.update(block);
                     count.incrementAndGet();
                 }
-                end = "whole";
+                end = "complete";
             } catch (IOException e) {
                 end = String.valueOf(e.getMessage());
                 throw e;
@@ -92,9 +96,9 @@ final class BackupServiceIT {
 
         assertThat(GrpcCalls.end(second)).isEqualTo(GrpcStatus.RESOURCE_EXHAUSTED);
         assertThat(second.statusMessage()).contains("another backup is being taken");
-        assertThat(blocks.count.get()).as("blocks on their way").isLessThan(200);
+        assertThat(blocks.count.get()).as("blocks in flight").isLessThan(200);
         assertThat(new Received(slow).status()).isEqualTo(GrpcStatus.OK);
-        assertThat(blocks.end).isEqualTo("whole");
+        assertThat(blocks.end).isEqualTo("complete");
     }
 
     @Test
@@ -106,7 +110,7 @@ final class BackupServiceIT {
         await().atMost(PATIENCE).until(() -> blocks.count.get() > 0);
         request.cancel();
 
-        await().atMost(PATIENCE).until(() -> blocks.end.equals("the caller has gone"));
+        await().atMost(PATIENCE).until(() -> blocks.end.equals("the client disconnected"));
         blocks.wanted = 1;
         await().atMost(PATIENCE)
                 .until(() -> new Received(open(ADMIN)).status().equals(GrpcStatus.OK));
@@ -129,13 +133,13 @@ final class BackupServiceIT {
 
         assertThat(GrpcCalls.end(response)).isEqualTo(GrpcStatus.UNAVAILABLE);
         assertThat(response.statusMessage())
-                .startsWith("nobody leads; ")
+                .startsWith("no leader; ")
                 .contains("portolan backup create FILE --data-dir DIR");
     }
 
     private GrpcClientResponse<CreateBackupRequest, CreateBackupResponse> open(String token)
             throws Exception {
-        // Paused on its own thread: what came before there is a handler would be lost.
+        // Pause on the event loop: messages that arrive before a handler is set would be lost.
         return GrpcCalls.get(
                 calls.open(BackupServiceGrpcClient.CreateBackup, token)
                         .send(REQUEST)
@@ -145,7 +149,9 @@ final class BackupServiceIT {
                         }));
     }
 
-    /** Takes a whole answer. */
+    /**
+ * Reads a backup stream to its end, and computes its size and checksum.
+ */
     private static final class Received {
         private final GrpcClientResponse<?, CreateBackupResponse> response;
         private final CRC32C content = new CRC32C();

@@ -39,11 +39,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A federation with one placement, of the Deployment {@code web} in {@code shop}. It remembers what
- * it was asked, and takes its time for a workload that is called {@code slow}.
+ * A fake {@link PlacementQueries} with one placement, for the Deployment {@code shop/web}. Records its calls, and blocks lookups of a workload named {@code slow}.
  */
 final class FakePlacements implements PlacementQueries {
-    /** How long the answer about {@code slow} takes, unless told to {@link #hurry}. */
+    /**
+ * The longest time that a lookup of {@code slow} waits for {@link #hurry}.
+ */
     static final Duration SLOW = Duration.ofSeconds(15);
 
     private static final Verdict CHOSEN =
@@ -68,22 +69,24 @@ final class FakePlacements implements PlacementQueries {
     private volatile Optional<Watcher> watcher = Optional.empty();
     private volatile boolean closed;
 
-    /** What was asked, in words: {@code find deployment/web}. */
+    /**
+ * Returns a description of each call so far, such as {@code find deployment/web}.
+ */
     List<String> asked() {
         return List.copyOf(asked);
     }
 
-    /** Answers at once what is waited for. */
     void hurry() {
         hurried.countDown();
     }
 
-    /** Who watches, if anybody has begun to. */
+    /**
+ * Returns the most recently registered watcher.
+ */
     Optional<Watcher> watcher() {
         return watcher;
     }
 
-    /** Whether a watch has been given back. */
     boolean isClosed() {
         return closed;
     }
@@ -128,7 +131,9 @@ final class FakePlacements implements PlacementQueries {
                         List.of(new Placement.Decision(Instant.EPOCH, List.of(), "first"))));
     }
 
-    /** The placement as a watcher is told of it. */
+    /**
+ * Returns the placement as the document that a watcher receives.
+ */
     static Document document() {
         Placement placement = placement();
         return Document.empty()

@@ -26,7 +26,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Calls over TLS by the Vert.x client, each waited for within a bound. */
+/**
+ * A blocking gRPC client for tests, built on the Vert.x client. Uses TLS, and every wait has a timeout.
+ */
 final class GrpcCalls implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -37,9 +39,6 @@ final class GrpcCalls implements AutoCloseable {
         this(vertx, authority, port, Optional.empty());
     }
 
-    /**
-     * @param own the certificate that it shows
-     */
     GrpcCalls(
             Vertx vertx,
             CertificateAuthority authority,
@@ -62,7 +61,9 @@ final class GrpcCalls implements AutoCloseable {
         address = SocketAddress.inetSocketAddress(port, "127.0.0.1");
     }
 
-    /** A method of a service that no client is generated for. */
+    /**
+ * Returns a descriptor for a method that has no generated client.
+ */
     static <Q extends Message, A extends Message> ServiceMethod<A, Q> method(
             String service, String method, Message.Builder answer) {
         return ServiceMethod.client(
@@ -81,7 +82,9 @@ final class GrpcCalls implements AutoCloseable {
         return end(respond(method, request, token));
     }
 
-    /** The status of a call with a deadline that the server alone keeps. */
+    /**
+ * Returns the status of a call whose deadline only the server enforces.
+ */
     <Q, A> GrpcStatus statusWithin(
             Duration deadline, ServiceMethod<A, Q> method, Q request, String token)
             throws Exception {
@@ -95,7 +98,9 @@ final class GrpcCalls implements AutoCloseable {
         return get(open(method, token).send(request));
     }
 
-    /** A call that nothing has been sent on; without a token where that is empty. */
+    /**
+ * Opens a call without sending a message. An empty token omits the authorization header.
+ */
     <Q, A> GrpcClientRequest<Q, A> open(ServiceMethod<A, Q> method, String token) throws Exception {
         GrpcClientRequest<Q, A> call = get(client.request(address, method));
         if (!token.isEmpty()) {

@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A plug-in that likes what has the label {@code liked}, asked over gRPC. */
+/**
+ * Tests the plugin client against a gRPC plugin that prefers clusters labelled {@code liked}, rejects the cluster {@code bad}, and never responds for a workload named {@code mute}.
+ */
 final class GrpcPluginsIT {
     private static final Document WEB =
             Document.parse("{\"kind\": \"Deployment\", \"metadata\": {\"name\": \"web\"}}");
@@ -107,7 +109,7 @@ final class GrpcPluginsIT {
     @Test
     void saysWhyThereIsNoAnswer() {
         Document mute = WEB.edit(root -> root.withObject("/metadata").put("name", "mute"));
-        assertThat(ask(mute, server.actualPort()).fault()).isEqualTo("no answer within PT0.5S");
+        assertThat(ask(mute, server.actualPort()).fault()).isEqualTo("no response within PT0.5S");
         assertThat(ask(WEB, 1).fault()).contains("Connection refused");
     }
 

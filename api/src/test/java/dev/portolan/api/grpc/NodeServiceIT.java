@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The control cluster's nodes over TLS, seen by the Vert.x client. */
+/**
+ * Tests {@code NodeService} over TLS against a fake control cluster.
+ */
 final class NodeServiceIT {
 
     private final FakeControlCluster cluster = new FakeControlCluster();

@@ -44,7 +44,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Who may do what by the placement API, and how it knows him. */
+/**
+ * Tests authentication and authorization of the gRPC APIs.
+ */
 final class PlacementAccessIT {
     private static RunningPlacements federation;
     private static GrpcCalls calls;

@@ -36,7 +36,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** What a program sees of the placement API, and what its calls leave in the federation. */
+/**
+ * Tests the responses of {@code PlacementService} and the objects that its calls store, on a real control node.
+ */
 final class PlacementApiIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

@@ -47,7 +47,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** The server over TLS, seen by the Vert.x client. */
+/**
+ * Tests the gRPC server's transport, authentication and flow control, with fake placement operations.
+ */
 final class PlacementServerIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private final Vertx vertx = Vertx.vertx();

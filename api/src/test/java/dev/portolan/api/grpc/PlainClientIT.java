@@ -31,7 +31,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** The placement API asked by grpc-java, which knows nothing of the server's library. */
+/**
+ * Tests that the Vert.x-based placement API interoperates with the grpc-java client.
+ */
 final class PlainClientIT {
     private static final MethodDescriptor<PlaceRequest, PlaceResponse> PLACE =
             MethodDescriptor.<PlaceRequest, PlaceResponse>newBuilder()
@@ -98,7 +100,7 @@ final class PlainClientIT {
         assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         com.google.rpc.Status status = StatusProto.fromThrowable(e);
         assertThat(status.getMessage())
-                .startsWith("20 of 120 replicas of deployment/huge would find no place");
+                .startsWith("20 of 120 replicas of deployment/huge cannot be placed");
         try {
             PlacementDecision decision = status.getDetails(0).unpack(PlacementDecision.class);
             assertThat(decision.getUnplaced()).isEqualTo(20);

@@ -23,9 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The contracts of the gRPC APIs, a line for each promise: which number and type a field has, which
- * value an enum, what a method takes and returns. A line that goes breaks programs that were built
- * before.
+ * Renders the wire contract of the gRPC APIs as text, with one line per field, enum value and method. Removing or changing a line breaks existing clients.
  */
 final class Protocol {
     private static final List<FileDescriptor> FILES =
@@ -39,10 +37,9 @@ final class Protocol {
     private Protocol() {}
 
     /**
-     * Writes down what a release promises.
-     *
-     * @param arguments the file {@code released-protocol.txt} of this module's tests
-     */
+ * Records the contract at release time.
+ * @param arguments the path of the test resource {@code released-protocol.txt}
+ */
     public static void main(String[] arguments) throws IOException {
         Files.write(Path.of(arguments[0]), lines());
     }

@@ -9,7 +9,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Programs that were built against the last release go on working. */
+/**
+ * Checks that the gRPC APIs stay compatible with clients built against the last release.
+ */
 final class ProtocolTest {
     @Test
     void keepsWhatTheLastReleasePromised() throws IOException {
@@ -19,7 +21,7 @@ final class ProtocolTest {
         }
         assertThat(released).hasSizeGreaterThan(100);
         assertThat(Protocol.lines())
-                .as("fields, values and methods may be added, never changed or taken away")
+                .as("fields, enum values and methods may be added, but not changed or removed")
                 .containsAll(released);
     }
 }

@@ -18,7 +18,9 @@ import io.vertx.grpc.reflection.v1.ServiceResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the gRPC server tells of its own services. */
+/**
+ * Tests the gRPC server reflection service.
+ */
 final class ReflectionIT {
     private static final String PLACEMENT_SERVICE = "portolan.placement.v1.PlacementService";
     private static final ServiceMethod<ServerReflectionResponse, ServerReflectionRequest> REFLECT =

@@ -46,20 +46,22 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The placement API over a control node with its log, its commits and its placing loop; only the
- * decider is a stand-in: everything goes to the cluster {@code fra}. The namespace {@code shop} has
- * a policy that selects every Deployment.
+ * A test fixture that serves the placement API from a real control node with its log and scheduling loop. Only the scheduling algorithm is a stub, which places everything on the cluster {@code fra}. A policy selects every Deployment in the namespace {@code shop}.
  */
 final class RunningPlacements implements AutoCloseable {
     static final String TOKEN = "secret";
 
-    /** Of a user who may edit what is in {@code shop}, and see nothing else. */
+    /**
+ * The token of a user whose only role is {@code edit} in {@code shop}.
+ */
     static final String EDITOR = "editor-token";
 
     /** The token of a user without any role. */
     static final String NO_ROLES = "no-roles-token";
 
-    /** The replicas that find a place. */
+    /**
+ * The most replicas of a workload that the stub scheduler places.
+ */
     private static final int ROOM = 100;
 
     static final Namespace SHOP = new Namespace("shop");
@@ -178,12 +180,16 @@ final class RunningPlacements implements AutoCloseable {
                 "all to fra");
     }
 
-    /** The calls of a client with no certificate of its own. */
+    /**
+ * Returns the shared client, which has no client certificate.
+ */
     GrpcCalls calls() {
         return calls;
     }
 
-    /** The calls of a client that shows a certificate of the authority. */
+    /**
+ * Creates a client that authenticates with an administrator's client certificate.
+ */
     GrpcCalls callsWithCertificate(String user) {
         return new GrpcCalls(
                 vertx,

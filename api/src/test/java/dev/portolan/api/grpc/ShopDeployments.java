@@ -2,11 +2,15 @@ package dev.portolan.api.grpc;
 
 import dev.portolan.api.grpc.v1.WorkloadReference;
 
-/** Deployments of the namespace {@code shop}, as callers of the placement API write them. */
+/**
+ * Test data for placement API calls: Deployments in the namespace {@code shop}.
+ */
 final class ShopDeployments {
     private ShopDeployments() {}
 
-    /** A manifest in YAML. */
+    /**
+ * Returns a Deployment manifest as YAML.
+ */
     static String deployment(String name, int replicas) {
         return """
         apiVersion: apps/v1

@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Calls the API without a network, over a store in memory with the namespace {@code default}. */
+/**
+ * A test client that calls {@link KubernetesApi} directly, over an in-memory store that contains the namespace {@code default}. The caller is an administrator unless a test names another.
+ */
 final class ApiCalls {
     static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
 
@@ -39,7 +41,9 @@ final class ApiCalls {
         return store;
     }
 
-    /** An answer that is whole. */
+    /**
+ * A complete response, with accessors for assertions.
+ */
     record Reply(Answer.Whole whole) {
         int code() {
             return whole.code();
@@ -121,7 +125,7 @@ final class ApiCalls {
                 list.parts().forEachRemaining(text::writeBytes);
                 yield new Reply(new Answer.Whole(200, list.headers(), text.toByteArray()));
             }
-            case Answer.Stream ignored -> throw new AssertionError("a stream, not an answer");
+            case Answer.Stream ignored -> throw new AssertionError("expected a complete response, but got a watch stream");
         };
     }
 

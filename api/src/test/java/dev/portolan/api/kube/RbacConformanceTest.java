@@ -20,7 +20,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Compares RBAC with the recorded roles and answers of a real kube-apiserver. */
+/**
+ * Compares RBAC with roles and responses recorded from a real kube-apiserver.
+ */
 final class RbacConformanceTest {
     private static final List<String> ROLES = List.of("view", "edit", "admin");
     private static final Set<String> OWN_GROUPS =

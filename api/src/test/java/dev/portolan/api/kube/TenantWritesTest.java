@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes by which a tenant could use Portolan's credentials. In the namespace {@code default}, edda
- * has the role {@code edit} and ada has {@code admin}.
+ * Tests that a tenant cannot gain permissions by writing objects that Portolan acts on with its own credentials. In the namespace {@code default}, the user edda has the role {@code edit} and ada has {@code admin}.
  */
 final class TenantWritesTest {
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/";

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** What a user gets told who makes a mistake; nothing is changed by any of them. */
+/**
+ * Tests the errors that kubectl shows for common mistakes, and that a rejected manifest stores nothing.
+ */
 @ExtendWith(WithKubectl.class)
 class BadInputIT {
     @Test

@@ -8,10 +8,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
 
-/** What people type every day, in the order in which they might: one table, one namespace. */
+/**
+ * Table-driven tests of common kubectl commands. Each table runs in order in its own namespace.
+ */
 @ExtendWith(WithKubectl.class)
 class EverydayIT {
-    /** A command, whether it succeeds, and what it then says among other things. */
+    /**
+ * A command, whether it must succeed, and a text that its output must contain.
+ */
     private record Row(boolean succeeds, String says, List<String> command) {
         static Row says(String text, String... command) {
             return new Row(true, text, List.of(command));

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The real kubectl, with a kubeconfig, a home and a cache of its own. */
+/**
+ * A test fixture that runs the real kubectl with an isolated kubeconfig, home directory and cache.
+ */
 final class Kubectl {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
 
@@ -23,23 +25,30 @@ final class Kubectl {
     private final List<String> always;
 
     /**
-     * @param always arguments of every run
-     */
+ * Creates the runner.
+ * @param always arguments to add to every command
+ */
     Kubectl(Path binary, Path folder, List<String> always) {
         this.binary = binary;
         this.folder = folder;
         this.always = List.copyOf(always);
     }
 
-    /** What a run printed and how it ended. */
+    /**
+ * The exit code and output of a finished command.
+ */
     record Run(int exit, String out, String err) {
-        /** Its output, after making sure that it succeeded. */
+        /**
+ * Asserts that the command succeeded, and returns its standard output.
+ */
         String succeeded() {
             assertThat(exit).as("exit; stderr: %s; stdout: %s", err, out).isZero();
             return out;
         }
 
-        /** Its complaint, after making sure that it failed. */
+        /**
+ * Asserts that the command failed, and returns its standard error.
+ */
         String failed() {
             assertThat(exit).as("exit; stdout: %s", out).isNotZero();
             return err;
@@ -50,7 +59,9 @@ final class Kubectl {
         return folder.resolve("kubeconfig");
     }
 
-    /** Runs it to its end. */
+    /**
+ * Runs kubectl and waits for it to exit.
+ */
     Run run(String... arguments) {
         return run(Map.of(), arguments);
     }
@@ -77,7 +88,9 @@ final class Kubectl {
         return new Run(started.process.exitValue(), started.out(), started.err());
     }
 
-    /** Starts it and returns. */
+    /**
+ * Starts kubectl without waiting.
+ */
     Started start(Map<String, String> environment, String... arguments) {
         List<String> command =
                 new ArrayList<>(
@@ -104,7 +117,9 @@ final class Kubectl {
         }
     }
 
-    /** A manifest as a file for {@code -f}. */
+    /**
+ * Writes a file to the working directory and returns its path, for example for {@code -f}.
+ */
     String manifest(String name, String yaml) {
         try {
             Path file = folder.resolve(name);
@@ -115,7 +130,9 @@ final class Kubectl {
         }
     }
 
-    /** A run that goes on. */
+    /**
+ * A kubectl process in the background. Closing kills it.
+ */
     record Started(Process process, Path outFile, Path errFile) implements AutoCloseable {
         String out() {
             return read(outFile);

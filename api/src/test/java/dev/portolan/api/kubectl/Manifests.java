@@ -1,6 +1,8 @@
 package dev.portolan.api.kubectl;
 
-/** What the tests apply. */
+/**
+ * Sample manifests for the kubectl tests.
+ */
 final class Manifests {
     static final String DEPLOYMENT =
             """

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
 
-/** Who may do what, as an administrator sets it up and as others then meet it. */
+/**
+ * Tests RBAC through kubectl. An administrator binds roles, and then runs commands as each user by impersonation.
+ */
 @ExtendWith(WithKubectl.class)
 class RolesIT {
     private static final String AS_VERA = "--as=vera";
@@ -27,7 +29,9 @@ class RolesIT {
                     "create role one -n team --verb=get --resource=secrets --resource-name=hidden",
                     "create rolebinding one -n team --role=one --serviceaccount=team:robot");
 
-    /** A command, whether it succeeds, and what it then says among other things. */
+    /**
+ * A command, whether it must succeed, and a text that its output must contain.
+ */
     private record Row(String command, boolean succeeds, String says) {}
 
     private static final List<Row> MET =

@@ -18,13 +18,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Hands tests a kubectl in a namespace of their own, and the server it talks to: one for all
- * classes. Tests are skipped where no kubectl is installed.
+ * A JUnit extension that injects a {@link Kubectl} with a fresh namespace, and the API server that all test classes share. Tests are skipped if kubectl is not installed.
  */
 final class WithKubectl implements BeforeAllCallback, ParameterResolver {
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
 
-    /** The server and the files of its client. */
+    /**
+ * The shared server and kubectl's working directory.
+ */
     private record Session(RunningServer server, Path binary, Path folder)
             implements AutoCloseable {
         static Session open() {

@@ -1,4 +1,6 @@
-/** The API as the real kubectl sees it. */
+/**
+ * Integration tests that run the real kubectl against the API server.
+ */
 @NullMarked
 package dev.portolan.api.kubectl;
 

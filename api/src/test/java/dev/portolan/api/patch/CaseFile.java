@@ -15,14 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Files of conformance cases that lie beside the repository, under {@code shared/spec/cases}. */
+/**
+ * The loader of patch conformance cases from {@code shared/spec/cases}, outside the repository.
+ */
 final class CaseFile {
     private CaseFile() {}
 
     /**
-     * The file, looked for in the folder that the system property {@code portolan.cases} names, or
-     * from here upwards.
-     */
+ * Loads a case file from the directory in the system property {@code portolan.cases}, or else searches upwards from the working directory.
+ */
     static Optional<JsonNode> find(String name) {
         String given = System.getProperty("portolan.cases");
         if (given != null) {
@@ -37,7 +38,9 @@ final class CaseFile {
         return Optional.empty();
     }
 
-    /** Names of cases that do not hold yet, one a line. */
+    /**
+ * Reads the names of the cases that are known to fail, one per line.
+ */
     static Set<String> excluded(String resource) {
         try (InputStream in =
                 Objects.requireNonNull(CaseFile.class.getResourceAsStream(resource), resource)) {

@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Examples after the appendices of RFC 6902 and RFC 7386. */
+/**
+ * Tests JSON patch and JSON merge patch with examples based on the appendices of RFC 6902 and RFC 7386.
+ */
 class JsonPatchTest {
     @ParameterizedTest
     @CsvSource(

@@ -16,7 +16,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads schemas in the language of structured-merge-diff, in which its cases are written. */
+/**
+ * A parser for the schema language of structured-merge-diff, which its conformance cases use.
+ */
 final class MergeDiffSchemas {
     private final JsonNode types;
 
@@ -24,12 +26,10 @@ final class MergeDiffSchemas {
         this.types = schema.path("types");
     }
 
-    /** The first type. */
     Schema first() {
         return named(types.path(0).path("name").asText());
     }
 
-    /** The type of that name. */
     Schema named(String name) {
         for (JsonNode type : types) {
             if (type.path("name").asText().equals(name)) {

@@ -18,12 +18,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Facts that were extracted from the tests of structured-merge-diff. */
+/**
+ * Runs conformance cases extracted from the tests of structured-merge-diff.
+ */
 class ServerSideApplyCasesTest {
     private static final String FILE = "smd-cases.json";
     private static final String EXCLUDED = "smd-cases-excluded.txt";
 
-    /** The file names this schema and does not carry it; made from what its cases expect. */
+    /**
+ * A schema that the case file refers to but does not contain, reconstructed from the expected results.
+ */
     private static final JsonNode OVERRIDES =
             JsonText.parse(
                     """
@@ -45,7 +49,7 @@ class ServerSideApplyCasesTest {
     @Test
     void tracksFieldsAsStructuredMergeDiffDoes() {
         Optional<JsonNode> file = CaseFile.find(FILE);
-        assumeTrue(file.isPresent(), "no folder shared/spec/cases beside the repository");
+        assumeTrue(file.isPresent(), "shared/spec/cases was not found next to the repository");
         Set<String> excluded = CaseFile.excluded(EXCLUDED);
         List<String> failed = new ArrayList<>();
         JsonNode cases = file.get().path("cases");
@@ -63,7 +67,7 @@ class ServerSideApplyCasesTest {
                 "conformance %s ran=%d passed=%d excluded=%d%n",
                 FILE, cases.size(), cases.size() - failed.size(), excluded.size());
         assertThat(failed)
-                .as("the cases that do not hold are those that are listed in " + EXCLUDED)
+                .as("the failing cases must be exactly those listed in " + EXCLUDED)
                 .containsExactlyInAnyOrderElementsOf(excluded);
     }
 
@@ -160,7 +164,9 @@ class ServerSideApplyCasesTest {
         };
     }
 
-    /** What a manager owns of an object. */
+    /**
+ * Returns the part of an object that a manager owns.
+ */
     private static JsonNode extract(Schema schema, JsonNode live, FieldSet own) {
         FieldSet all = OwnedFields.of(schema, live).withNamedFields(schema);
         return Remover.remove(schema, live, all.difference(own.withNamedFields(schema)));

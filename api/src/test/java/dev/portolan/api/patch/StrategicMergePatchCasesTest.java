@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Facts that were extracted from the tests of Kubernetes' own strategic merge patch. */
+/**
+ * Runs conformance cases extracted from Kubernetes' tests of strategic merge patch.
+ */
 class StrategicMergePatchCasesTest {
     private static final String FILE = "strategic-patch-cases.json";
 
@@ -33,7 +35,7 @@ class StrategicMergePatchCasesTest {
     @Test
     void appliesPatchesAsKubernetesDoes() {
         Optional<JsonNode> file = CaseFile.find(FILE);
-        assumeTrue(file.isPresent(), "no folder shared/spec/cases beside the repository");
+        assumeTrue(file.isPresent(), "shared/spec/cases was not found next to the repository");
         Schema schema = schema(file.get().path("schema"), "MergeItem");
         List<String> failures = new ArrayList<>();
         List<Check> checks = checks(file.get().path("cases"));

@@ -23,7 +23,7 @@ class StrategicMergePatchTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                // Containers are merged by their names, environment variables by theirs.
+                // Containers and environment variables are merged by name.
                 "{'containers':[{'name':'a','image':'a:1'},{'name':'b'}]}|"
                     + " {'containers':[{'name':'a','env':[{'name':'X','value':'1'}]}]}|"
                     + " {'containers':[{'name':'a','image':'a:1','env':[{'name':'X','value':'1'}]},{'name':'b'}]}",
@@ -36,10 +36,10 @@ class StrategicMergePatchTest {
                 "{'containers':[{'name':'a'},{'name':'b'}]}"
                         + "| {'$setElementOrder/containers':[{'name':'b'},{'name':'a'}]}"
                         + "| {'containers':[{'name':'b'},{'name':'a'}]}",
-                // Tolerations are one value.
+                // Tolerations are an atomic list, so they are replaced.
                 "{'tolerations':[{'key':'a'}]} | {'tolerations':[{'key':'b'}]} |"
                         + " {'tolerations':[{'key':'b'}]}",
-                // A volume has one source.
+                // $retainKeys removes the volume's previous source.
                 "{'volumes':[{'name':'v','emptyDir':{}}]}|"
                     + " {'volumes':[{'name':'v','$retainKeys':['name','hostPath'],'hostPath':{'path':'/'}}]}|"
                     + " {'volumes':[{'name':'v','hostPath':{'path':'/'}}]}",

@@ -23,7 +23,9 @@ class ColumnsTest {
     private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
     private static final YAMLMapper YAML = new YAMLMapper();
 
-    /** The row that {@code kubectl get} prints, {@code HEAD=cell ...}. */
+    /**
+ * Returns the columns of one priority that {@code kubectl get} prints, as {@code Header=cell | ...}.
+ */
     private static String row(KindRegistry registry, int priority, String manifest)
             throws JsonProcessingException {
         Document object = Document.parse(YAML.readTree(manifest).toString());

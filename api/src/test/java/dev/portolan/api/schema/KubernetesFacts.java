@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The table {@code kubernetes-facts.txt}: how Kubernetes' lists and maps are merged. */
+/**
+ * The parsed {@code kubernetes-facts.txt}, an input of {@link SchemaGenerator}. It lists the root definitions to generate, and the list types, merge strategies and defaults that the Java client's model classes lack.
+ */
 final class KubernetesFacts {
     private static final String FILE = "kubernetes-facts.txt";
     private final List<String> roots = new ArrayList<>();
@@ -48,8 +50,9 @@ final class KubernetesFacts {
     }
 
     /**
-     * @throws IllegalArgumentException when a fact speaks of what does not exist
-     */
+ * Adds the merge strategies and defaults to generated definitions.
+ * @throws IllegalArgumentException if a directive is unknown or names a field that does not exist
+ */
     void applyTo(ObjectNode definitions) {
         facts.forEach(fact -> apply(fact, definitions));
     }
@@ -78,7 +81,7 @@ final class KubernetesFacts {
             }
             case "retain" -> addStrategy(schema, "retainKeys");
             case "default" -> schema.set("default", json(fact.get(3)));
-            default -> throw new IllegalArgumentException("unknown fact " + fact);
+            default -> throw new IllegalArgumentException("unknown directive " + fact);
         }
     }
 

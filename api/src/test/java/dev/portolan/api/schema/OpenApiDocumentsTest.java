@@ -73,7 +73,7 @@ class OpenApiDocumentsTest {
                         Json.mapper()
                                 .readTree(documents.document(entry.getKey()).orElseThrow().json());
                 JsonNode schemas = document.path("components").path("schemas");
-                // One field of a schema's schema is itself named $ref.
+                // JSONSchemaProps has a property named $ref, which is not a reference.
                 for (JsonNode ref : document.findValues("$ref")) {
                     if (!ref.isTextual()) {
                         continue;

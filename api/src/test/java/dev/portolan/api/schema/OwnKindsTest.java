@@ -43,7 +43,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The schemas of Portolan's kinds against the records that read them, field by field. */
+/**
+ * Compares the schemas of Portolan's CRDs with the model records that decode them, field by field.
+ */
 class OwnKindsTest {
     private final List<String> differences = new ArrayList<>();
 
@@ -133,7 +135,7 @@ class OwnKindsTest {
                 }
             }
             case Scalar scalar -> compareScalar(scalar, raw, path);
-            default -> differences.add(path + " is of no type");
+            default -> differences.add(path + " has no type");
         }
     }
 
@@ -162,7 +164,7 @@ class OwnKindsTest {
             check(scalar.allowed().equals(constants), path + " should allow " + constants);
             return;
         }
-        // A quantity may be read as text.
+        // A record may hold a quantity as a String.
         boolean quantity =
                 scalar.type() == Scalar.Type.QUANTITY
                         && List.of(Bytes.class, Millicores.class, String.class).contains(raw);
@@ -188,13 +190,15 @@ class OwnKindsTest {
         return raw.isRecord() ? scalarType(jsonValue(raw)) : Scalar.Type.STRING;
     }
 
-    /** What a record of one value is written as. */
+    /**
+ * Returns the type that a single-value record is serialized as.
+ */
     private static Class<?> jsonValue(Class<?> record) {
         return Arrays.stream(record.getDeclaredMethods())
                 .filter(method -> method.isAnnotationPresent(JsonValue.class))
                 .<Class<?>>map(Method::getReturnType)
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException(record + " is no single value"));
+                .orElseThrow(() -> new IllegalStateException(record + " has no @JsonValue method"));
     }
 
     private static Type unwrapped(Type type) {

@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Manifests that people wrote for Kubernetes, from the folder {@code shared/data/manifests}. */
+/**
+ * Validates real-world Kubernetes manifests from {@code shared/data/manifests}. Skipped if that directory is absent.
+ */
 class RealManifestsTest {
     private static final YAMLMapper YAML = new YAMLMapper();
     private static final List<Document> OBJECTS = new ArrayList<>();
@@ -34,7 +36,7 @@ class RealManifestsTest {
         while (at != null && !Files.exists(at.resolve("shared/data/manifests"))) {
             at = at.getParent();
         }
-        assumeTrue(at != null, "no folder shared/data/manifests beside the repository");
+        assumeTrue(at != null, "shared/data/manifests was not found next to the repository");
         try (Stream<Path> files = Files.walk(at.resolve("shared/data/manifests"))) {
             for (Path file :
                     files.filter(path -> path.toString().matches(".*\\.ya?ml")).sorted().toList()) {

@@ -33,8 +33,7 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Makes the schemas of the standard kinds from the model classes of Kubernetes' Java client, which
- * carry names, types and descriptions, and from a table of facts for what they do not carry.
+ * Generates {@code kubernetes-schemas.json.gz}, the schemas of the built-in kinds. Names, types and descriptions come from the Kubernetes Java client's model classes; merge strategies and defaults come from {@link KubernetesFacts}.
  */
 final class SchemaGenerator {
     private static final String MODELS = "io.kubernetes.client.openapi.models.";
@@ -58,7 +57,9 @@ final class SchemaGenerator {
 
     private SchemaGenerator() {}
 
-    /** Writes the file that the module carries; the argument is where to. */
+    /**
+ * Writes the schema file to the path in the first argument.
+ */
     public static void main(String[] args) throws IOException {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(args[0])))) {
             Json.mapper().writeValue(out, generate(KubernetesFacts.load()));
@@ -66,10 +67,9 @@ final class SchemaGenerator {
     }
 
     /**
-     * Every definition that the roots reach.
-     *
-     * @throws IllegalArgumentException when a fact speaks of what does not exist
-     */
+ * Returns every definition that is reachable from the overlay's roots.
+ * @throws IllegalArgumentException if the overlay names a definition or field that does not exist
+ */
     static ObjectNode generate(KubernetesFacts facts) {
         SchemaGenerator generator = new SchemaGenerator();
         facts.roots().forEach(root -> generator.open.add(classOf(root)));
@@ -100,7 +100,7 @@ final class SchemaGenerator {
     static String definitionOf(Class<?> type) {
         Matcher matcher = CLASS_NAME.matcher(type.getSimpleName());
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("not a class of the API: " + type);
+            throw new IllegalArgumentException("not a Kubernetes model class: " + type);
         }
         String prefix = matcher.group(1) == null ? "" : matcher.group(1) + ".";
         return (prefix + matcher.group(2)).toLowerCase(Locale.ROOT) + "." + matcher.group(3);
@@ -187,7 +187,9 @@ final class SchemaGenerator {
         return schema.put("$ref", definitionOf(single));
     }
 
-    /** The first sentences, as many as fit. */
+    /**
+ * Truncates a description to the length limit, at the end of a sentence if possible.
+ */
     private static String shortened(String text) {
         String line = text.replaceAll("\\s+", " ").strip();
         if (line.length() <= LONGEST_DESCRIPTION) {

@@ -72,8 +72,7 @@ class SchemaValidatorTest {
                         new Problem(
                                 "spec.template.spec.containers[0].resources.requests[cpu]",
                                 Cause.FieldValueInvalid,
-                                "Invalid value: \"250x\": must be a quantity, as 250m, 1.5, 512Mi,"
-                                        + " 2G"),
+                                "Invalid value: \"250x\": must be a quantity, such as 250m, 1.5, 512Mi, 2G"),
                         new Problem(
                                 "spec.template.spec.containers[1].ports[0].containerPort",
                                 Cause.FieldValueTypeInvalid,

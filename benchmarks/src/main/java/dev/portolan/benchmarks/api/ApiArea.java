@@ -33,7 +33,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** {@code portolan bench api}: HTTPS on loopback, the store in memory, JDK's own client. */
+/**
+ * The suite {@code portolan bench api}. It measures gets, lists and watches with the JDK's HTTP client, over loopback HTTPS and an in-memory store.
+ */
 public final class ApiArea implements Area {
     private static final String TOKEN = "the-token-of-the-benchmark";
     private static final int OBJECTS = 1_000;
@@ -42,7 +44,7 @@ public final class ApiArea implements Area {
     private static final String TABLE =
             "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
-    // Goals of our own: no figures of a Kubernetes API server on such a machine are at hand.
+    // These goals are our own: we have no kube-apiserver results for a comparable machine.
     private static final double GETS = 3_000;
     private static final double LIST_MILLIS = 50;
     private static final double WATCH_MEDIAN_MILLIS = 5;
@@ -97,7 +99,9 @@ public final class ApiArea implements Area {
         }
     }
 
-    /** Even a quick run warms up for long: a cold machine compiles for several seconds. */
+    /**
+ * Measures GET throughput. A quick run keeps the full warm-up, because JIT compilation takes several seconds.
+ */
     private static Row gets(HttpClient client, String all, boolean quick) throws Exception {
         double reached =
                 Load.perSecond(
@@ -170,11 +174,7 @@ public final class ApiArea implements Area {
                 client.send(request, HttpResponse.BodyHandlers.ofByteArray());
         if (response.statusCode() != 200) {
             throw new IOException(
-                    request.uri()
-                            + " answered "
-                            + response.statusCode()
-                            + ": "
-                            + new String(response.body(), StandardCharsets.UTF_8));
+                    request.uri() + " returned " + response.statusCode() + ": " + new String(response.body(), StandardCharsets.UTF_8));
         }
     }
 

@@ -24,8 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How long it takes from the start of a write to the line at each of several watchers: objects are
- * written at a steady pace and carry the time of their writing.
+ * A benchmark of the latency from the start of a store write to its event at each of several HTTP watchers. Objects are written at a steady rate and contain their write time.
  */
 final class WatchDelivery {
     private static final Duration PACE = Duration.ofMillis(5);
@@ -36,10 +35,9 @@ final class WatchDelivery {
     private WatchDelivery() {}
 
     /**
-     * Nanoseconds of each delivery, sorted; the first half of the writes is warm-up.
-     *
-     * @param request opens a watch of the ConfigMaps in the namespace {@code watched}
-     */
+ * Returns the sorted latencies in nanoseconds. The first half of the writes is warm-up.
+ * @param request a watch of the ConfigMaps in the namespace {@code watched}
+ */
     static List<Long> measure(
             ResourceStore store, HttpClient client, HttpRequest request, int watchers, int writes)
             throws Exception {
@@ -50,7 +48,7 @@ final class WatchDelivery {
                 HttpResponse<InputStream> response =
                         client.send(request, HttpResponse.BodyHandlers.ofInputStream());
                 if (response.statusCode() != 200) {
-                    throw new IOException("a watch was answered with " + response.statusCode());
+                    throw new IOException("the watch request failed with status " + response.statusCode());
                 }
                 reading.add(threads.submit(() -> read(response.body())));
             }

@@ -1,4 +1,6 @@
-/** How fast the Kubernetes API answers. */
+/**
+ * Benchmarks of the Kubernetes API server: gets, lists and watches.
+ */
 @NullMarked
 package dev.portolan.benchmarks.api;
 

@@ -29,8 +29,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What one write costs the thread that applies the log: a command is decoded and changes one of
- * many objects of 256 bytes. {@code -prof gc} says how much garbage that makes.
+ * A JMH benchmark of the state machine's cost per write: decoding a command and updating one of many 256-byte objects. Use {@code -prof gc} to see allocations.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -41,7 +40,9 @@ public class ApplyBenchmark {
     @Param({"2000", "100000"})
     public int objects;
 
-    /** Two for each object, so that each changes what the other one has left. */
+    /**
+ * Two alternating updates per object, so that none is a no-op.
+ */
     private final List<byte[]> commands = new ArrayList<>();
 
     private FederationState state = FederationState.empty();

@@ -17,8 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Three processes of each store on one disk, driven by the same clients, in turns: each figure is
- * the median of the rounds' ratios.
+ * A comparison of three Portolan nodes with three etcd nodes, on the same disk and with the same clients. The stores alternate in rounds, and each throughput result is the median of the per-round ratios.
  */
 final class BesideEtcd {
     private static final int NODES = 3;
@@ -28,7 +27,9 @@ final class BesideEtcd {
     private static final int PACED_CLIENTS = 64;
     private static final Duration WARM_UP = Duration.ofSeconds(1);
 
-    /** One line of the table: how many clients, and how many times etcd's figure is asked for. */
+    /**
+ * A throughput scenario, with its goal as a multiple of etcd's rate.
+ */
     private record Line(String what, int clients, double factor, boolean isRead) {}
 
     private static final List<Line> LINES =
@@ -40,7 +41,9 @@ final class BesideEtcd {
                     new Line("linearizable reads", 16, 2, true),
                     new Line("linearizable reads", MOST_CLIENTS, 3, true));
 
-    /** What compiles itself as it runs is slow for a minute; a daemon runs for months. */
+    /**
+ * The JIT compiler needs about a minute to reach the steady state of a long-running daemon.
+ */
     private final Duration warming;
 
     private final Duration time;
@@ -52,7 +55,9 @@ final class BesideEtcd {
         this.rounds = quick ? 3 : 9;
     }
 
-    /** A store, and who measures it. */
+    /**
+ * A running store and its clients.
+ */
     private record Measured(KeyValueStore store, KeyValueClient client, RawClient raw)
             implements AutoCloseable {
         static Measured of(KeyValueStore store, Path folder) throws IOException {
@@ -66,9 +71,8 @@ final class BesideEtcd {
         }
 
         /**
-         * As many writes a second as the client can have that {@link #pace} uses: it costs more
-         * than the raw one.
-         */
+ * Returns the highest write rate of the Java client, which {@link #pace} uses and which is slower than h2load.
+ */
         double most(Duration warmUp, Duration time)
                 throws InterruptedException, ExecutionException {
             return Load.perSecond(
@@ -78,7 +82,9 @@ final class BesideEtcd {
                     (caller, number) -> client.put(caller, "k" + caller, VALUE));
         }
 
-        /** Writes of 64 clients at a steady rate. */
+        /**
+ * Writes at a fixed rate from 64 clients.
+ */
         Seen pace(double rate, Duration warmUp, Duration time)
                 throws InterruptedException, ExecutionException {
             return Load.pace(
@@ -99,8 +105,7 @@ final class BesideEtcd {
     static List<Row> measure(Path folder, boolean quick) throws Exception {
         if (!Etcd.isInstalled() || !RawClient.isInstalled()) {
             throw new IllegalStateException(
-                    "etcd is measured in the same run, by h2load; not both are here: apt-get"
-                            + " install etcd-server nghttp2-client");
+                    "this benchmark needs etcd and h2load: apt-get install etcd-server nghttp2-client");
         }
         Files.createDirectories(folder);
         try (Measured ours = Measured.of(PortolanNodes.start(NODES, "1g", folder), folder);
@@ -145,9 +150,8 @@ final class BesideEtcd {
     }
 
     /**
-     * Each round finds the maximum anew: a machine that has become slower since would be measured
-     * beyond it.
-     */
+ * Measures p99 at half of the maximum rate. Each round measures the maximum again, so that a machine that has slowed down is not overloaded.
+ */
     private Row paced(Measured ours, Measured theirs) throws Exception {
         Paced our = new Paced(ours);
         Paced their = new Paced(theirs);
@@ -170,7 +174,9 @@ final class BesideEtcd {
                                 median(their.rates))));
     }
 
-    /** What the rounds of one store have shown. */
+    /**
+ * The rate and p99 latency of one store in each round.
+ */
     private final class Paced {
         private final Measured store;
         private final List<Double> rates = new ArrayList<>();

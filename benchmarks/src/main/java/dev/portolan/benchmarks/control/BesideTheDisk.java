@@ -22,7 +22,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** One writer to one node, beside an append and an fsync of as many bytes to a bare file. */
+/**
+ * A comparison of the write latency of a single node with a plain append and fsync of the same payload.
+ */
 final class BesideTheDisk {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final double FACTOR = 1.3;

@@ -8,8 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code portolan bench control}: three nodes beside etcd's, one node beside the bare disk, what
- * 100,000 objects cost, and how soon a watch sees a change.
+ * The suite {@code portolan bench control}: comparisons with etcd and with a plain fsync, watch latency, the cost of 100,000 objects, and write stalls during snapshots.
  */
 public final class ControlArea implements Area {
     @Override

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three processes of etcd with its usual settings: the peer. */
+/**
+ * A local etcd cluster with default settings, as the baseline for the store benchmarks.
+ */
 final class Etcd implements KeyValueStore {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Path PROGRAM = Path.of("/usr/bin/etcd");
@@ -29,7 +31,9 @@ final class Etcd implements KeyValueStore {
         this.clientPorts = clientPorts;
     }
 
-    /** Whether this machine has it; on Debian it is the package {@code etcd-server}. */
+    /**
+ * Returns true if etcd is installed (Debian package {@code etcd-server}).
+ */
     static boolean isInstalled() {
         return Files.isExecutable(PROGRAM);
     }
@@ -71,7 +75,7 @@ final class Etcd implements KeyValueStore {
     public int leader() {
         return Patience.until(
                 PATIENCE,
-                "a leader of etcd",
+                "an etcd leader",
                 () -> {
                     processes.forEach(ChildProcess::check);
                     return clientPorts.stream().filter(Etcd::leads).findFirst();
@@ -95,7 +99,7 @@ final class Etcd implements KeyValueStore {
                     .lines()
                     .anyMatch("etcd_server_is_leader 1"::equals);
         } catch (IOException e) {
-            return false; // not listening yet; whoever asks has a deadline
+            return false; // Not listening yet; the caller retries until its timeout.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

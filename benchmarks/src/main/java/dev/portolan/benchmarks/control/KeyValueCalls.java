@@ -13,7 +13,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.protobuf.ProtoUtils;
 
-/** The calls that are measured, by etcd's names, and one that asks a node of Portolan how it is. */
+/**
+ * The gRPC methods of the store benchmarks: etcd's Put and Range, and a status call that only {@link NodeProcess} serves.
+ */
 final class KeyValueCalls {
     static final MethodDescriptor<PutRequest, PutResponse> PUT =
             unary(

@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** The one client of all stores: gRPC over HTTP/2 without TLS, callers spread over connections. */
+/**
+ * A blocking client for both etcd and Portolan's benchmark nodes. It uses plaintext gRPC and spreads callers over several connections.
+ */
 final class KeyValueClient implements AutoCloseable {
     private static final long DEADLINE_SECONDS = 20;
 
@@ -31,8 +33,8 @@ final class KeyValueClient implements AutoCloseable {
     }
 
     /**
-     * @param port on loopback
-     */
+ * Connects to a loopback port.
+ */
     static KeyValueClient connect(int port, int connections) {
         return new KeyValueClient(
                 IntStream.range(0, connections)
@@ -44,10 +46,9 @@ final class KeyValueClient implements AutoCloseable {
     }
 
     /**
-     * Writes, and returns when the store has acknowledged.
-     *
-     * @return the store's revision, which every write raises by one
-     */
+ * Writes a value and waits for the acknowledgement.
+ * @return the store's revision, which each write increments
+ */
     long put(int caller, String key, ByteString value) {
         return call(
                         caller,
@@ -61,10 +62,9 @@ final class KeyValueClient implements AutoCloseable {
     }
 
     /**
-     * A linearizable read.
-     *
-     * @throws IllegalStateException when there is no such key
-     */
+ * Performs a linearizable read.
+ * @throws IllegalStateException if the key does not exist
+ */
     void get(int caller, String key) {
         RangeResponse answer =
                 call(
@@ -72,15 +72,14 @@ final class KeyValueClient implements AutoCloseable {
                         KeyValueCalls.RANGE,
                         RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
         if (answer.getCount() != 1) {
-            throw new IllegalStateException("there is no " + key);
+            throw new IllegalStateException("key not found: " + key);
         }
     }
 
     /**
-     * What a node of Portolan says of itself; nothing from one that is not up yet.
-     *
-     * @param collect whether it collects garbage first
-     */
+ * Returns the status of a Portolan node, or empty if the node is not reachable yet.
+ * @param collect true to run a garbage collection before the heap is measured
+ */
     Optional<StatusResponse> status(boolean collect) {
         try {
             return Optional.of(
@@ -89,11 +88,13 @@ final class KeyValueClient implements AutoCloseable {
                             KeyValueCalls.STATUS,
                             StatusRequest.newBuilder().setCollect(collect).build()));
         } catch (StatusRuntimeException e) {
-            return Optional.empty(); // whoever asks has a deadline
+            return Optional.empty(); // The caller retries until its timeout.
         }
     }
 
-    /** Has a node of Portolan begin a snapshot of its state. */
+    /**
+ * Makes a Portolan node start a snapshot.
+ */
     void snapshot() {
         var _ = call(0, KeyValueCalls.STATUS, StatusRequest.newBuilder().setSnapshot(true).build());
     }

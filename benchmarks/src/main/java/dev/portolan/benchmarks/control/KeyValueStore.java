@@ -1,13 +1,19 @@
 package dev.portolan.benchmarks.control;
 
-/** A replicated store that runs in processes of its own and speaks etcd's API without TLS. */
+/**
+ * A replicated store under test, etcd or Portolan. It runs in child processes and serves etcd's KV API without TLS.
+ */
 interface KeyValueStore extends AutoCloseable {
     String name();
 
-    /** The port, on loopback, of the node that leads. */
+    /**
+ * Waits for a leader, and returns its client port on loopback.
+ */
     int leader();
 
-    /** Ends the processes and waits until they are gone. */
+    /**
+ * Kills the processes and waits for them to exit.
+ */
     @Override
     void close();
 }

@@ -13,7 +13,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/** What 100,000 objects of 2 KB cost one node: memory, and the time to be ready again. */
+/**
+ * A benchmark of the heap use and crash recovery time of one node with 100,000 objects of 2 KB.
+ */
 final class ManyObjects {
     private static final int BYTES = 2_048;
     private static final int WRITERS = 64;
@@ -71,7 +73,9 @@ final class ManyObjects {
         }
     }
 
-    /** 2 KB that do not repeat from one object to the next. */
+    /**
+ * Returns a 2 KB value that differs for each object.
+ */
     private static ByteString value(int number) {
         String text = Integer.toHexString(Integer.hashCode(number) * 0x9E3779B9);
         return ByteString.copyFromUtf8(text.repeat(BYTES / text.length() + 1).substring(0, BYTES));

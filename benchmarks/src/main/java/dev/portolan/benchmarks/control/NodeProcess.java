@@ -49,10 +49,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * One control node in a process of its own, behind the two calls of etcd's API that are measured.
- * Arguments: the port of the door, the data directory, the node's name, and all nodes as {@code
- * name=host:port}; the nodes' authority lies beside the data directory. A value is a ConfigMap in
- * the store. It ends when its standard input does.
+ * The main class of a benchmark control node that serves etcd's Put and Range, storing each value as a ConfigMap. It exits when its standard input closes.
+ * 
+ * <p>Arguments: the client port, the data directory, the node's name, and all nodes as {@code name=host:port}. The certificate authority is in {@code pki}, next to the data directory.
  */
 public final class NodeProcess {
     private static final Namespace NAMESPACE = new Namespace("bench");
@@ -95,12 +94,16 @@ public final class NodeProcess {
         Runtime.getRuntime().halt(0);
     }
 
-    /** That of all nodes, in a folder beside their data; who starts the nodes makes it. */
+    /**
+ * Opens or creates the shared certificate authority. The parent process calls this before it starts any node.
+ */
     static CertificateAuthority authority(Path pki) {
         return CertificateAuthority.in(pki, "benchmark", InstantSource.system());
     }
 
-    /** Answers each call on a thread of its own: the store's calls block. */
+    /**
+ * Runs each call on its own virtual thread, because store calls block.
+ */
     private static <Q, A> ServerCallHandler<Q, A> onThread(Function<Q, A> call) {
         return ServerCalls.asyncUnaryCall((request, answer) ->
                 THREADS.execute(() -> {
@@ -141,7 +144,8 @@ public final class NodeProcess {
                             Json.mapper()
                                     .createObjectNode()
                                     .put("v", request.getValue().toStringUtf8())
-                                    // The store makes no write of what changes nothing.
+                                    // The counter keeps the store from skipping the write as a
+                                    // no-op.
                                     .put("n", writes.incrementAndGet()));
             WriteOutcome outcome = store.write(new Write.Update(key, value, Optional.empty()));
             if (outcome instanceof WriteOutcome.NotFound) {
@@ -152,7 +156,7 @@ public final class NodeProcess {
                         .setHeader(header(written.revision().value()))
                         .build();
             }
-            throw new IllegalStateException("a put ended as " + outcome);
+            throw new IllegalStateException("put failed: " + outcome);
         }
 
         RangeResponse range(RangeRequest request) {

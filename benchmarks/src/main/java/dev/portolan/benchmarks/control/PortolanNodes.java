@@ -14,11 +14,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Control nodes, each in a process of its own as the launcher would start it. */
+/**
+ * A cluster of {@link NodeProcess} child processes, with the garbage collector that {@code ./portolan} would choose.
+ */
 final class PortolanNodes implements KeyValueStore {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** The launcher's own; with less than 2 GB it takes another collector than with more. */
+    /**
+ * The launcher's default. It selects the serial collector below 2 GB, and G1 otherwise.
+ */
     private static final String SMALL = "1g";
 
     private static final List<String> SMALL_STATE = List.of("-XX:+UseSerialGC");
@@ -30,7 +34,9 @@ final class PortolanNodes implements KeyValueStore {
     private final List<Integer> doors;
     private final List<String> peers;
 
-    /** Those that run, by their doors. */
+    /**
+ * The running nodes, by client port.
+ */
     private final Map<Integer, ChildProcess> processes = new TreeMap<>();
 
     private PortolanNodes(Path folder, String heap, List<Integer> doors, List<String> peers) {
@@ -41,15 +47,18 @@ final class PortolanNodes implements KeyValueStore {
     }
 
     /**
-     * @param heap the bound of each process's heap, as in {@code -Xmx}
-     */
+ * Starts all nodes.
+ * @param heap the {@code -Xmx} value of each process
+ */
     static PortolanNodes start(int nodes, String heap, Path folder) throws IOException {
         PortolanNodes started = of(nodes, heap, folder);
         started.start();
         return started;
     }
 
-    /** As {@link #start}, but none runs before {@link #revive}. */
+    /**
+ * Chooses ports and creates the certificate authority, without starting any node.
+ */
     static PortolanNodes of(int nodes, String heap, Path folder) throws IOException {
         List<Integer> ports = Ports.free(nodes);
         PortolanNodes prepared =
@@ -73,25 +82,28 @@ final class PortolanNodes implements KeyValueStore {
     public int leader() {
         return Patience.until(
                 PATIENCE,
-                "a leader of portolan",
+                "a Portolan leader",
                 () -> {
                     processes.values().forEach(ChildProcess::check);
                     return processes.keySet().stream().filter(PortolanNodes::leads).findFirst();
                 });
     }
 
-    /** Ends all processes as a crash would and starts them with what they have on disk. */
+    /**
+ * Kills all nodes and restarts them from their data directories.
+ */
     void restart() {
         close();
         start();
     }
 
-    /** Where the nodes are asked. */
     List<Integer> doors() {
         return doors;
     }
 
-    /** Ends one process as a crash would. */
+    /**
+ * Kills one node with SIGKILL.
+ */
     void kill(int door) {
         ChildProcess process = processes.remove(door);
         if (process != null) {
@@ -99,7 +111,9 @@ final class PortolanNodes implements KeyValueStore {
         }
     }
 
-    /** Starts one again with what it has on disk; returns when it answers. */
+    /**
+ * Starts one node from its data directory, and waits until it responds.
+ */
     void revive(int door) {
         start(doors.indexOf(door));
         try (KeyValueClient client = KeyValueClient.connect(door, 1)) {

@@ -19,10 +19,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * As many gRPC calls as a store can answer, from nghttp2's {@code h2load}: it costs a few
- * microseconds a call, where a client in Java costs more than the stores do and would measure
- * itself. It sends one call over and over, and knows of an answer only that it came: how many
- * writes were made is asked of the store afterwards, and answers to reads are weighed.
+ * A gRPC load generator built on nghttp2's {@code h2load}. It costs a few microseconds per call, whereas a Java client costs more than the stores under test.
+ * 
+ * <p>h2load repeats one request and does not decode responses. Writes are therefore verified by the store's revision, and reads by the number of bytes received.
  */
 final class RawClient {
     private static final Path PROGRAM = Path.of("/usr/bin/h2load");
@@ -39,9 +38,10 @@ final class RawClient {
     private final ByteString value;
 
     /**
-     * @param checks of the same store
-     * @param folder for what is sent
-     */
+ * Creates the generator.
+ * @param checks a client of the same store, for verification
+ * @param folder the directory for the request file
+ */
     RawClient(KeyValueStore store, KeyValueClient checks, Path folder, ByteString value) {
         this.store = store;
         this.checks = checks;
@@ -49,16 +49,16 @@ final class RawClient {
         this.value = value;
     }
 
-    /** Whether this machine has it; on Debian it is the package {@code nghttp2-client}. */
+    /**
+ * Returns true if h2load is installed (Debian package {@code nghttp2-client}).
+ */
     static boolean isInstalled() {
         return Files.isExecutable(PROGRAM);
     }
 
     /**
-     * Writes of one key by so many clients, each with one call at a time.
-     *
-     * @return how many a second
-     */
+ * Returns the writes per second to one key, with one call in flight per client.
+ */
     double write(int clients, Duration time) throws IOException, InterruptedException {
         PutRequest put = PutRequest.newBuilder().setKey(KEY).setValue(value).build();
         long before = checks.put(0, KEY.toStringUtf8(), value);
@@ -66,24 +66,22 @@ final class RawClient {
         long made = checks.put(0, KEY.toStringUtf8(), value) - before;
         if (made < seen.answers) {
             throw new IllegalStateException(
-                    "%s answered %d writes and made %d"
+                    "%s responded to %d writes but committed only %d"
                             .formatted(store.name(), seen.answers, made));
         }
         return seen.perSecond;
     }
 
     /**
-     * Linearizable reads of one key by so many clients, each with one call at a time.
-     *
-     * @return how many a second
-     */
+ * Returns the linearizable reads per second of one key, with one call in flight per client.
+ */
     double read(int clients, Duration time) throws IOException, InterruptedException {
         checks.put(0, KEY.toStringUtf8(), value);
         RangeRequest get = RangeRequest.newBuilder().setKey(KEY).build();
         Seen seen = load(clients, KeyValueCalls.RANGE, get, time);
         if (seen.bytes < seen.answers * value.size()) {
             throw new IllegalStateException(
-                    "%s answered %d reads with %d bytes, less than their values have"
+                    "%s responded to %d reads with %d bytes, too few to contain the values"
                             .formatted(store.name(), seen.answers, seen.bytes));
         }
         return seen.perSecond;
@@ -129,7 +127,7 @@ final class RawClient {
         Matcher requests = REQUESTS.matcher(said);
         Matcher bodies = BODIES.matcher(said);
         if (!rate.find() || !requests.find() || !bodies.find()) {
-            throw new IllegalStateException("h2load says something else than it used to: " + said);
+            throw new IllegalStateException("cannot parse the output of h2load: " + said);
         }
         if (!List.of(requests.group(3), requests.group(4)).equals(List.of("0", "0"))) {
             throw new IllegalStateException("calls failed: " + requests.group());
@@ -140,7 +138,9 @@ final class RawClient {
                 Long.parseLong(bodies.group(1)));
     }
 
-    /** As gRPC sends a message: not compressed, and how long it is. */
+    /**
+ * Prefixes a message with gRPC's compression flag (0) and length.
+ */
     private static byte[] framed(MessageLite message) {
         byte[] bytes = message.toByteArray();
         return ByteBuffer.allocate(1 + Integer.BYTES + bytes.length)

@@ -16,8 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long writes stand still while one node takes a snapshot of 1 GB of state: the longest write
- * of each of a few snapshots, and of those the median, since the machine has pauses of its own.
+ * A benchmark of the longest write stall while a node snapshots 1 GB of state. It reports the median over several snapshots, because the machine itself also pauses.
  */
 final class SnapshotPause {
     private static final ByteString VALUE = ByteString.copyFromUtf8("x".repeat(256));

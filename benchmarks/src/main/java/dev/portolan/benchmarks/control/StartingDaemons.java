@@ -23,15 +23,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Three daemons with everything that they do, started by the launcher as a person would, with an
- * archive of their classes.
+ * A benchmark of the startup of a new control cluster: three full daemons, started through {@code ./portolan} with a class archive.
  */
 final class StartingDaemons {
     private static final int NODES = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path JAR = Path.of("daemon", "target", "portolan.jar");
 
-    /** The first two have done what they can do alone. */
+    /**
+ * The time for the first two daemons to finish starting before the third is launched.
+ */
     private static final Duration SETTLED = Duration.ofSeconds(2);
 
     private final Path folder;
@@ -46,18 +47,20 @@ final class StartingDaemons {
     }
 
     /**
-     * Begins a new cluster.
-     *
-     * @param folder is empty
-     * @return seconds from the start of the last process until a change through its API is made
-     */
+ * Bootstraps a cluster.
+ * @param folder an empty directory
+ * @return the seconds from launching the last daemon to the first successful write through its API
+ */
     static double measure(Path folder) throws IOException, InterruptedException {
-        // Daemons that start side by side would each make an authority of their own.
+        // Create the certificate authority first, or concurrent daemons would each create their
+        // own.
         var _ = CertificateAuthority.in(folder.resolve("pki"), "portolan", InstantSource.system());
         return new StartingDaemons(folder).begin();
     }
 
-    /** Makes the archive of the classes. */
+    /**
+ * Creates the class archive that speeds up JVM startup.
+ */
     static void prepare() throws IOException, InterruptedException {
         Process archiver =
                 new ProcessBuilder("deploy/class-archive", JAR.toString()).inheritIO().start();
@@ -67,7 +70,8 @@ final class StartingDaemons {
     }
 
     private double begin() throws IOException, InterruptedException {
-        // Each has a machine of its own in life: they need not share the cores to begin.
+        // Time only the last daemon. In production each has its own machine, and they do not
+        // compete for CPU.
         try (ChildProcess first = start(0);
                 ChildProcess second = start(1)) {
             awaitApi(first, apis.get(0));
@@ -120,7 +124,9 @@ final class StartingDaemons {
                         });
     }
 
-    /** Makes an object with the access that a daemon writes down once it serves. */
+    /**
+ * Tries to create a ConfigMap with the kubeconfig that the daemon writes once its API is up.
+ */
     private static Optional<Integer> write(Path kubeconfig) {
         if (!Files.exists(kubeconfig)) {
             return Optional.empty();

@@ -15,8 +15,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * {@code portolan bench takeover}: how soon three daemons take writes after they were started, and
- * three nodes after whoever led was killed, at the default settings.
+ * The suite {@code portolan bench takeover}: the time until a three-node cluster with default settings accepts writes, after bootstrap and after its leader is killed.
  */
 public final class TakeoverArea implements Area {
     private static final ByteString VALUE = ByteString.copyFromUtf8("x".repeat(256));

@@ -29,15 +29,16 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How long after a write is acknowledged at the leader a watch has its event, at the leader and at
- * a follower. An event that is there before the acknowledgement counts as at once.
+ * A benchmark of the delay from a write's acknowledgement to its watch event, on the leader and on a follower. An event that precedes the acknowledgement counts as zero.
  */
 final class WatchLag {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int RATE = 200;
     private static final int WRITERS = 4;
 
-    /** When each revision was seen, in nanoseconds of this process. */
+    /**
+ * A listener that records the {@link System#nanoTime} at which each revision arrives.
+ */
     private static final class Arrivals implements WatchListener {
         private final Map<Long, Long> at = new ConcurrentHashMap<>();
 

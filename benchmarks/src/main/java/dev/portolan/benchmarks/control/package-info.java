@@ -1,4 +1,6 @@
-/** How fast the store takes writes. */
+/**
+ * Benchmarks of the replicated store: throughput against etcd, latency, memory, snapshots and leader failover.
+ */
 @NullMarked
 package dev.portolan.benchmarks.control;
 

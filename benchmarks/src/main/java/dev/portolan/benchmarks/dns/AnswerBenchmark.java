@@ -40,8 +40,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One answer from bytes to bytes: decode, look up in the catalogue, encode. Asks for all services
- * in turn. One thread, no sockets.
+ * A JMH benchmark of one DNS query: decoding, service catalog lookup and encoding. It cycles through all services on one thread, without sockets.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -93,20 +92,22 @@ public class AnswerBenchmark {
         store.close();
     }
 
-    /** Its length; JMH keeps it from being optimised away. */
+    /**
+ * Answers one query. Returning the response length prevents dead-code elimination.
+ */
     @Benchmark
     public int answer() {
         next = next + 1 == queries.length ? 0 : next + 1;
         byte[] bytes = queries[next];
         if (!(QueryDecoder.decode(bytes, bytes.length)
                 instanceof QueryDecoder.Result.Asked asked)) {
-            throw new IllegalStateException("a query that cannot be read");
+            throw new IllegalStateException("cannot decode the query");
         }
         Query query = asked.query();
         Reply reply =
                 plugin.serve(
                         new Request(query, arrival, ZONE, new Metadata(), 0, Request.Whole.NOTHING),
-                        request -> Reply.failure(ResponseCode.REFUSED, "", "nobody's"));
+                        request -> Reply.failure(ResponseCode.REFUSED, "", "no plugin answered"));
         if (reply.answers().isEmpty()) {
             throw new IllegalStateException("no answer to " + query);
         }

@@ -20,15 +20,19 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Our name server in a process of its own, over {@link Federation} and {@link Cluster}, with
- * cookies and a limit on replies that nobody here reaches. Arguments: a Corefile, and {@link
- * #CHANGING} where there are to be {@link Changes}. It ends when its standard input does.
+ * The main class of Portolan's DNS server under test, which serves {@link Federation} and {@link Cluster}. DNS cookies and response rate limiting are on, with a limit that is never reached. It exits when its standard input closes.
+ * 
+ * <p>Arguments: a Corefile, and optionally {@link #CHANGING} to enable {@link Changes}.
  */
 public final class AnsweringProcess {
-    /** What a file beside the Corefile ends in that asks for changes while it is there. */
+    /**
+ * Endpoints change while a file exists at the Corefile's path plus this suffix.
+ */
     static final String CHANGES = ".changes";
 
-    /** It looks for that file all the time, which others beside it would feel. */
+    /**
+ * Churn is opt-in, because polling for its file would disturb other servers on the same core.
+ */
     static final String CHANGING = "changing";
 
     private static final int NO_REAL_LIMIT = 100_000_000;

@@ -14,8 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Answers over UDP beside a program in C that only sends packets back: what the kernel leaves to
- * win. It is built by the machine's own compiler.
+ * A comparison of UDP throughput with an echo server in C, which shows the limit that the kernel sets. The echo server is compiled locally.
  */
 final class BesideEcho {
     private static final Logger log = LoggerFactory.getLogger(BesideEcho.class);
@@ -23,7 +22,9 @@ final class BesideEcho {
 
     private BesideEcho() {}
 
-    /** The program at work; empty, with a word in the log, where there is no compiler. */
+    /**
+ * Compiles and starts the echo server. Logs a warning and returns empty if there is no C compiler.
+ */
     static Optional<NameServer> start(Path folder) throws IOException {
         Path source = folder.resolve("echo.c");
         try (InputStream in = BesideEcho.class.getResourceAsStream("echo.c")) {
@@ -42,7 +43,7 @@ final class BesideEcho {
             }
         } catch (IOException e) {
             log.warn(
-                    "no C compiler, so no row beside a C echo: apt-get install gcc ({})",
+                    "skipping the C echo comparison because there is no C compiler: apt-get install gcc ({})",
                     e.toString());
             return Optional.empty();
         }
@@ -55,7 +56,9 @@ final class BesideEcho {
                         folder));
     }
 
-    /** After UDP has been warmed. */
+    /**
+ * Compares the throughput. Portolan's UDP path must already be warm.
+ */
     static Row measure(NameServer ours, NameServer echo, boolean quick) throws IOException {
         Pace pace = Pace.of(quick);
         var questions = new Questions();

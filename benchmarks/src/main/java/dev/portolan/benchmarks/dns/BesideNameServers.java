@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers over UDP beside three other name servers, on one core each, asked from the other core.
+ * A comparison of UDP throughput with NSD, Knot and BIND. The servers are pinned to one core and the load generator to another.
  */
 final class BesideNameServers {
     private static final double MICROS = 6;
 
-    /** What CoreDNS 1.14.7 takes on such a machine with {@code errors cache loadbalance file}. */
+    /**
+ * The CPU time per query of CoreDNS 1.14.7 with {@code errors cache loadbalance file}, measured earlier on a comparable machine.
+ */
     private static final double CORE_DNS_MICROS = 44;
 
     private BesideNameServers() {}

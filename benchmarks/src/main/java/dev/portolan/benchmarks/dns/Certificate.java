@@ -10,11 +10,12 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 
 /**
- * One certificate for all name servers, with a key on the curve P-256: {@code cert.pem} and {@code
- * key.pem}.
+ * The PEM files of the self-signed P-256 certificate that all DNS servers under test share.
  */
 record Certificate(Path certificate, Path key) {
-    /** Made by the program {@code openssl} when it is not there yet. */
+    /**
+ * Returns the certificate in a directory, and generates it with {@code openssl} if it is missing.
+ */
     static Certificate in(Path folder) throws IOException {
         var made = new Certificate(folder.resolve("cert.pem"), folder.resolve("key.pem"));
         if (!Files.exists(made.certificate())) {
@@ -45,7 +46,9 @@ record Certificate(Path certificate, Path key) {
         return made;
     }
 
-    /** For clients that trust it alone. */
+    /**
+ * Returns a TLS context that trusts only this certificate.
+ */
     SSLContext clients() throws IOException {
         return Pem.trusting(certificate.toString(), Files.readString(certificate));
     }

@@ -15,8 +15,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Endpoints that come and go, a thousand times a second, in a store that a name server follows. One
- * change in twenty is of {@link #WATCHED}, and has the time in its address.
+ * A generator of 1,000 endpoint writes per second to the store behind a DNS server. Every twentieth write updates {@link #WATCHED} with an address that encodes the current time, so that a client can measure the propagation delay.
  */
 final class Changes {
     static final int PER_SECOND = 1_000;
@@ -30,7 +29,9 @@ final class Changes {
 
     private Changes() {}
 
-    /** Changes the store for as long as a file is there, whenever that is. */
+    /**
+ * Starts a daemon thread that writes to the store whenever the file exists.
+ */
     static void whileThere(Path file, MemoryStore store) {
         Thread.ofPlatform()
                 .name("changes")
@@ -46,7 +47,9 @@ final class Changes {
                 });
     }
 
-    /** Those of one second, each at its time. */
+    /**
+ * Performs one second of evenly spaced writes.
+ */
     private static void makeSome(MemoryStore store) {
         long start = System.nanoTime();
         for (long number = 0; number < PER_SECOND; number++) {
@@ -87,7 +90,9 @@ final class Changes {
                         Optional.empty()));
     }
 
-    /** In steps of a tenth of a millisecond, the same in all processes of this machine. */
+    /**
+ * Returns a 24-bit timestamp in ticks of 0.1 ms, comparable between processes on this machine.
+ */
     private static int now() {
         return (int) (System.nanoTime() / TICK_NANOS) & MASK;
     }
@@ -96,7 +101,9 @@ final class Changes {
         return "10." + (time >> 16) + "." + ((time >> 8) & 0xff) + "." + (time & 0xff);
     }
 
-    /** How long ago the change was made that an address is of; empty where it is of none. */
+    /**
+ * Returns the age of the timestamp in an IPv4 address, or empty if the address encodes none.
+ */
     static OptionalLong ageNanos(byte[] address) {
         if (address[0] != 10) {
             return OptionalLong.empty();

@@ -22,8 +22,7 @@ import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
 
 /**
- * One name server on one core, asked as fast as it answers, with and without {@link Changes}: how
- * many answers those cost, and how long it takes until a change is answered.
+ * A benchmark of a saturated single-core DNS server with and without {@link Changes}. It measures the loss of throughput, and the delay until a change appears in responses.
  */
 final class ChangesUnderLoad {
     private static final String COREFILE =
@@ -88,10 +87,9 @@ final class ChangesUnderLoad {
     }
 
     /**
-     * One round.
-     *
-     * @param micros of processor time for each answer, changes included
-     */
+ * The result of one round.
+ * @param micros the CPU time per response, including the time spent on changes
+ */
     private record Seen(double perSecond, double micros) {}
 
     private static Seen ask(Questions questions, NameServer server, Duration time)
@@ -119,7 +117,9 @@ final class ChangesUnderLoad {
                 .orElseThrow();
     }
 
-    /** The age of each change when the first answer has it. */
+    /**
+ * Polls the probe service, and returns the age of each change when it first appears.
+ */
     private static List<Long> lags(int port, Duration time)
             throws IOException, InterruptedException {
         List<Long> lags = new ArrayList<>();
@@ -131,12 +131,12 @@ final class ChangesUnderLoad {
             byte[] last = new byte[0];
             long end = System.nanoTime() + time.toNanos();
             while (System.nanoTime() < end) {
-                Thread.sleep(1); // it is not the load
+                Thread.sleep(1); // Keep the probe from adding load.
                 socket.send(new DatagramPacket(query, query.length));
                 try {
                     socket.receive(reply);
                 } catch (SocketTimeoutException e) {
-                    continue; // lost under full load; the next one is in time, or late and counted
+                    continue; // Dropped under load; the next response includes the delay.
                 }
                 byte[] address = changing(reply);
                 if (!Arrays.equals(address, last)) {
@@ -150,7 +150,9 @@ final class ChangesUnderLoad {
         return lags;
     }
 
-    /** The one address of the answer that changes have made; empty before the first of them. */
+    /**
+ * Returns the address that encodes a timestamp, or an empty array before the first change. Each A record takes 16 bytes.
+ */
     private static byte[] changing(DatagramPacket reply) {
         byte[] data = reply.getData();
         for (int end = reply.getLength(); end >= 16; end -= 16) {

@@ -5,12 +5,14 @@ import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.ResourceType;
 
 /**
- * A Kubernetes cluster with the services of {@link Federation}, for the plugin {@code kubernetes}.
+ * A fake Kubernetes cluster for the {@code kubernetes} plugin, with the same service names as {@link Federation}.
  */
 final class Cluster {
     private Cluster() {}
 
-    /** Tells of all objects at once, and of nothing later. */
+    /**
+ * Returns a source that delivers all objects immediately and never changes.
+ */
     static KubernetesSource source() {
         return (wanted, listener) -> {
             listener.present(

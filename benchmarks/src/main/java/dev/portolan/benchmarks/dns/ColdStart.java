@@ -25,8 +25,7 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A resolver without a control node, from the command to its first answer and to its full speed. It
- * has its last state on disk, and nobody to follow.
+ * A benchmark of a standalone resolver's startup: the time to its first response, and its throughput two seconds later. The resolver loads its saved catalog and cannot reach a control node.
  */
 final class ColdStart {
     private static final double MOST_SECONDS = 0.9;
@@ -96,18 +95,22 @@ final class ColdStart {
                 "--state=" + folder.resolve("cold.state"));
     }
 
-    /** As the first start of a resolver does; here nothing is measured before it is there. */
+    /**
+ * Creates the class archive in advance, as a resolver's first start would.
+ */
     private static void makeArchive() throws IOException {
         Process making =
                 new ProcessBuilder("deploy/class-archive", "--resolver", JAR.toString())
                         .inheritIO()
                         .start();
         if (making.onExit().join().exitValue() != 0) {
-            throw new IOException("no archive of classes for " + JAR);
+            throw new IOException("cannot create the class archive for " + JAR);
         }
     }
 
-    /** Of a control cluster that is not there. */
+    /**
+ * Writes a kubeconfig for an unreachable control cluster.
+ */
     private static void writeKubeconfig(Path file) throws IOException {
         String authority =
                 CertificateAuthority.inMemory("benchmark", InstantSource.system()).certificatePem();
@@ -137,9 +140,8 @@ final class ColdStart {
     }
 
     /**
-     * Asks from one socket all the time: a new one for each question might be given the very port
-     * that is asked, and hear itself.
-     */
+ * Polls from a single socket. A new socket per query could be assigned the server's port and receive its own query.
+ */
     private static void awaitAnswer(ChildProcess process, int port)
             throws IOException, InterruptedException {
         byte[] query = Federation.query(1, 0);
@@ -156,7 +158,7 @@ final class ColdStart {
                     }
                     return;
                 }
-                Thread.sleep(ASK_AGAIN_MILLIS); // the processors are for who starts
+                Thread.sleep(ASK_AGAIN_MILLIS); // Leave the CPU to the starting server.
             }
         }
         throw new IllegalStateException("no answer within " + PATIENCE);
@@ -169,7 +171,7 @@ final class ColdStart {
             socket.receive(reply);
             return true;
         } catch (PortUnreachableException | SocketTimeoutException e) {
-            return false; // nobody listens yet
+            return false; // The server is not listening yet.
         }
     }
 }

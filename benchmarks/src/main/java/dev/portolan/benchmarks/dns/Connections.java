@@ -10,17 +10,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * New connections one after another, each with a full handshake. They cost the client as much as
- * the server: what tells is the processor time of the server for each.
- *
- * @param folder for what the clients say
+ * A load generator that opens new connections, each with a full TLS handshake. A handshake costs the client as much as the server, so compare the server's CPU time instead of the rate.
+ * @param folder the directory for the client programs' output
  */
 record Connections(Path folder) {
     private static final int AT_ONCE = 50;
     private static final Pattern MADE = Pattern.compile("(\\d+) connections in \\d+ real seconds");
     private static final Pattern ANSWERED = Pattern.compile("status codes: (\\d+) 2xx");
 
-    /** Handshakes of OpenSSL, for whole seconds. */
+    /**
+ * Runs {@code openssl s_time} for a whole number of seconds, and returns the number of handshakes.
+ */
     long tls(NameServer server, Duration time) throws IOException {
         return count(
                 MADE,
@@ -33,7 +33,9 @@ record Connections(Path folder) {
                 Long.toString(Math.max(1, time.toSeconds())));
     }
 
-    /** Connections of nghttp2's client, with one query on each. */
+    /**
+ * Runs {@code h2load} with one DoH query per connection, and returns the number of responses.
+ */
     long https(NameServer server, Duration time) throws IOException {
         String query =
                 Base64.getUrlEncoder().withoutPadding().encodeToString(Federation.query(0, 1));

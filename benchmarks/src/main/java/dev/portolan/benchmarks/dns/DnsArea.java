@@ -29,7 +29,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** {@code portolan bench dns}. */
+/**
+ * The suite {@code portolan bench dns}: the cost of one query, comparisons with other DNS servers, endpoint churn, a large catalog, and cold start.
+ */
 public final class DnsArea implements Area {
     private static final double ANSWER_NANOS = 2_000;
     private static final double ANSWERS = 20_000;

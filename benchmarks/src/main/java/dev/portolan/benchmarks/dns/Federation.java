@@ -12,7 +12,9 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Members and exported services to be asked for, and the bytes of the questions. */
+/**
+ * The data of the DNS benchmarks: 10,000 services exported from three member clusters, and wire-format queries for them.
+ */
 final class Federation {
     static final int A = 1;
     static final int AAAA = 28;
@@ -75,18 +77,22 @@ final class Federation {
         }
     }
 
-    /** Waits until the catalogue is there, for a bounded time. */
+    /**
+ * Waits, with a timeout, until the service catalog is loaded.
+ */
     static void await(CatalogSource catalog) throws InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (catalog.current().isEmpty()) {
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("no catalogue within " + PATIENCE);
+                throw new IllegalStateException("the service catalog was not loaded within " + PATIENCE);
             }
             Thread.sleep(10);
         }
     }
 
-    /** An A query for one of the services, as a stub resolver sends it. */
+    /**
+ * Encodes an A query for a service, as a stub resolver sends it.
+ */
     static byte[] query(int id, int service) {
         return query(id, name(service), A);
     }

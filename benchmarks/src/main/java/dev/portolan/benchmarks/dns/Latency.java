@@ -12,26 +12,31 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * How long answers over UDP take: at half of what NSD can do, ours and NSD's in turns, both with
- * real-time priority so that nothing else on their core is measured; and for a long time beside a
- * program that only sends packets back, on the same core. Whatever stops the whole machine for a
- * moment stops both of those.
+ * Two comparisons of UDP latency.
+ * 
+ * <p>The first alternates between Portolan and NSD at half of NSD's maximum rate, with real-time priority to exclude other work on their core. The second runs Portolan and an echo server together on one core. A pause of the whole machine delays both, so it can be subtracted.
  */
 final class Latency {
     private static final double MILLIS = 2;
     private static final double STEADY_RATE = 20_000;
 
-    /** What may lie between the questions that one pause holds up. */
+    /**
+ * The window within which delays of both servers are attributed to the same pause.
+ */
     private static final Duration MOMENT = Duration.ofMillis(20);
 
     private static final double LONGEST_PAUSE_MILLIS = 10;
 
-    /** Rounds until the client's own code is compiled, which takes its time on its core. */
+    /**
+ * Rounds that are discarded while the JIT compiles the load generator.
+ */
     private static final int WARMING = 5;
 
     private Latency() {}
 
-    /** After UDP has been warmed. */
+    /**
+ * Compares latency quantiles with NSD. Portolan's UDP path must already be warm.
+ */
     static List<Row> measure(NameServers servers, boolean quick) throws IOException {
         Pace pace = Pace.of(quick);
         NameServer nsd = servers.nsd();
@@ -78,7 +83,9 @@ final class Latency {
                                                 / 1e3))));
     }
 
-    /** The same questions to both at the same moments: for ten minutes, or for one. */
+    /**
+ * Sends the same queries to both servers simultaneously, for ten minutes or, in a quick run, one.
+ */
     static List<Row> besideEcho(NameServer ours, NameServer echo, boolean quick)
             throws IOException {
         var questions = new PacedQuestions();
@@ -111,9 +118,8 @@ final class Latency {
     }
 
     /**
-     * By how much each answer was later than the latest of the others within a moment before and
-     * after it.
-     */
+ * Returns the amount by which each latency exceeds the baseline's maximum in the same and the adjacent windows.
+ */
     static int[] later(int[] micros, int[] others) {
         int moment = (int) (STEADY_RATE * MOMENT.toNanos() / 1e9);
         int[] latest =
@@ -172,7 +178,6 @@ final class Latency {
         return sorted;
     }
 
-    /** What a share of the answers stayed within. */
     private static double quantile(int[] sorted, double share) {
         return sorted[(int) Math.ceil(share * (sorted.length - 1))];
     }

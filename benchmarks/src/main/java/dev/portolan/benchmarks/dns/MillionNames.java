@@ -29,8 +29,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A catalogue of a million services with one to five addresses each, loaded from the file that a
- * resolver keeps, by a process that has just started. Argument of that process: the file.
+ * A benchmark of load time, memory and lookup time for a catalog of one million services with one to five addresses each. A fresh JVM runs {@link #main} with the saved catalog file as its argument.
  */
 final class MillionNames {
     private static final int NAMES = 1_000_000;
@@ -61,7 +60,7 @@ final class MillionNames {
             double[] seen =
                     Patience.until(
                             PATIENCE,
-                            "figures of a million names",
+                            "the results of the large catalog benchmark",
                             () -> {
                                 process.check();
                                 return figures(folder.resolve("million.out"));
@@ -85,7 +84,9 @@ final class MillionNames {
         }
     }
 
-    /** The last line, where it is complete: seconds, bytes and nanoseconds. */
+    /**
+ * Parses the child's result line once it is complete: load seconds, bytes per name, and nanoseconds per lookup.
+ */
     private static Optional<double[]> figures(Path output) {
         try {
             return Files.readAllLines(output).stream()
@@ -117,9 +118,8 @@ final class MillionNames {
     }
 
     /**
-     * Nanoseconds, the median of many small groups. Each group's names are made right before it is
-     * asked, as a question brings its name with it; what is known of them has to come from memory.
-     */
+ * Returns the median lookup time over many small batches. Names are built just before each batch, so that they are in the CPU cache like the name of a real query, while their catalog entries are not.
+ */
     private static double lookUp(ServiceCatalog catalog) {
         SplittableRandom random = new SplittableRandom(1);
         ServiceName[] names = new ServiceName[GROUP];
@@ -130,7 +130,7 @@ final class MillionNames {
                 long start = System.nanoTime();
                 for (ServiceName name : names) {
                     if (addresses(catalog, name).isEmpty()) {
-                        throw new IllegalStateException(name + " is not there");
+                        throw new IllegalStateException(name + " is missing from the catalog");
                     }
                 }
                 groups[group] = (double) (System.nanoTime() - start) / GROUP;
@@ -140,7 +140,9 @@ final class MillionNames {
         return groups[GROUPS / 2];
     }
 
-    /** As an answer has them. */
+    /**
+ * Returns the addresses of a service in wire format.
+ */
     private static List<byte[]> addresses(ServiceCatalog catalog, ServiceName name) {
         return catalog.resolve(name, ClientLocation.anywhere())
                 .map(answer -> ((ServiceAnswer.Addresses) answer).bytes())

@@ -18,26 +18,28 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A name server that answers for the same names as all others here, on one core.
- *
- * @param sockets where it answers
+ * A DNS server under test, running as a child process pinned to one core. All servers serve the same names.
  */
 record NameServer(String name, Sockets sockets, ChildProcess process) implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int TIMEOUT_MILLIS = 200;
 
-    /** The core that servers have to themselves; the load comes from the other one. */
+    /**
+ * The core for the servers. The load generator runs on core 0.
+ */
     private static final int CORE = 1;
 
-    /** Asked for before this process is kept to one of them. */
+    /**
+ * Computed before this process is pinned, which changes the number of available CPUs.
+ */
     private static final String ALL_CORES = "0-" + (Runtime.getRuntime().availableProcessors() - 1);
 
     /**
-     * The ports of one server, on loopback.
-     *
-     * @param plain for UDP and TCP
-     * @param tls unused where the server does not speak it, as {@code https}
-     */
+ * The loopback ports of one server.
+ * @param plain the UDP and TCP port
+ * @param tls the DoT port, if the server uses it
+ * @param https the DoH port, if the server uses it
+ */
     record Sockets(int plain, int tls, int https) {
         static Sockets free() throws IOException {
             List<Integer> free = Ports.free(3);
@@ -52,13 +54,10 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
     }
 
     /**
-     * A server of another project, from Debian's package.
-     *
-     * @param settings with {@code %1$d} for the port, {@code %2$s} for the folder, {@code %3$d} and
-     *     {@code %4$d} for the ports of TLS and HTTPS, {@code %5$s} and {@code %6$s} for the
-     *     certificate and its key
-     * @param arguments with {@code %s} for the file of the settings
-     */
+ * A third-party DNS server from a Debian package.
+ * @param settings a configuration template: {@code %1$d} is the plain port, {@code %2$s} the directory, {@code %3$d} and {@code %4$d} the DoT and DoH ports, {@code %5$s} and {@code %6$s} the certificate and key
+ * @param arguments the command-line arguments, with {@code %s} for the configuration file
+ */
     private record Peer(
             String name,
             String program,
@@ -134,11 +133,15 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
                             """,
                             List.of("-g", "-n", "1", "-c", "%s")));
 
-    /** Debian's packages of the programs that connections are made with. */
+    /**
+ * The Debian package of each client program.
+ */
     private static final Map<String, String> CLIENTS =
             Map.of("/usr/bin/openssl", "openssl", "/usr/bin/h2load", "nghttp2-client");
 
-    /** What the peers are compared by lies in the folder as {@code zone}. */
+    /**
+ * Starts NSD, Knot and BIND, in that order. The directory must contain the zone file {@code zone}.
+ */
     static List<NameServer> startPeers(Path folder) throws IOException {
         Map<String, String> packages = new TreeMap<>(CLIENTS);
         PEERS.forEach(peer -> packages.put(peer.program(), peer.aptPackage()));
@@ -149,8 +152,7 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
                         .toList();
         if (!missing.isEmpty()) {
             throw new IllegalStateException(
-                    "name servers are measured beside others in the same run: apt-get install "
-                            + String.join(" ", missing));
+                    "the DNS benchmarks need other DNS servers and clients: apt-get install " + String.join(" ", missing));
         }
         List<NameServer> started = new ArrayList<>();
         try {
@@ -174,11 +176,10 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
     }
 
     /**
-     * Ours.
-     *
-     * @param corefile with the same places as the settings of the others
-     * @param more arguments of {@link AnsweringProcess}
-     */
+ * Starts Portolan's DNS server.
+ * @param corefile a template with the same placeholders as a {@link Peer} configuration
+ * @param more additional arguments for {@link AnsweringProcess}
+ */
     static NameServer startOurs(String name, String corefile, Path folder, String... more)
             throws IOException {
         Sockets sockets = Sockets.free();
@@ -194,7 +195,9 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
                 folder);
     }
 
-    /** A program that answers on {@code sockets}. */
+    /**
+ * Starts a server, waits for its first response, and pins it.
+ */
     static NameServer start(String name, Sockets sockets, List<String> command, Path folder)
             throws IOException {
         ChildProcess process = ChildProcess.start(name, command, folder);
@@ -202,7 +205,7 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
             var _ =
                     Patience.until(
                             PATIENCE,
-                            "an answer of " + name,
+                            "a response from " + name,
                             () -> {
                                 process.check();
                                 return ask(sockets.plain());
@@ -215,7 +218,9 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
         }
     }
 
-    /** Keeps all threads of a process on one core, also where it has chosen others for them. */
+    /**
+ * Pins all threads of a process and its descendants to one core, overriding their own affinity.
+ */
     private static void pin(long pid, int core) throws IOException {
         keep(pid, Integer.toString(core));
         for (ProcessHandle child :
@@ -225,29 +230,29 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
     }
 
     /**
-     * Keeps this process, which asks, off the core of the servers. What it starts from then on
-     * begins there, too.
-     */
+ * Moves this process off the servers' core. Children started later inherit the affinity.
+ */
     static void stayOff() throws IOException {
         keep(ProcessHandle.current().pid(), Integer.toString(1 - CORE));
     }
 
-    /** Ends what {@link #stayOff} began. */
+    /**
+ * Reverts {@link #stayOff}.
+ */
     static void goAnywhere() throws IOException {
         keep(ProcessHandle.current().pid(), ALL_CORES);
     }
 
     private static void keep(long pid, String cores) throws IOException {
         if (!run("taskset", "-a", "-c", "-p", cores, Long.toString(pid))) {
-            throw new IOException("cannot keep process " + pid + " on cores " + cores);
+            throw new IOException("cannot pin process " + pid + " to cores " + cores);
         }
     }
 
     /**
-     * Has this server get its core before everybody else who wants it, or not any more.
-     *
-     * @return false where that takes rights that this process has not
-     */
+ * Turns real-time scheduling on or off for this server.
+ * @return false if {@code chrt} fails, usually for lack of privileges
+ */
     boolean preferToOthers(boolean preferred) throws IOException {
         List<Long> all = new ArrayList<>(List.of(process.pid()));
         ProcessHandle.of(process.pid()).stream()
@@ -276,7 +281,9 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
         return process.onExit().join().exitValue() == 0;
     }
 
-    /** Something where the first name has an answer. */
+    /**
+ * Queries the first service, and returns the port if the response has an answer record.
+ */
     private static Optional<Integer> ask(int port) {
         byte[] query = Federation.query(1, 0);
         DatagramPacket reply = new DatagramPacket(new byte[1232], 1232);
@@ -287,11 +294,13 @@ record NameServer(String name, Sockets sockets, ChildProcess process) implements
             socket.receive(reply);
             return reply.getData()[7] == 0 ? Optional.empty() : Optional.of(port);
         } catch (IOException e) {
-            return Optional.empty(); // not there yet; whoever asks has a deadline
+            return Optional.empty(); // Not ready yet; the caller retries until its timeout.
         }
     }
 
-    /** The same process under another name, by another port. */
+    /**
+ * Returns a view of the same process with another name and port.
+ */
     NameServer at(String other, int port) {
         return new NameServer(other, new Sockets(port, 0, 0), process);
     }

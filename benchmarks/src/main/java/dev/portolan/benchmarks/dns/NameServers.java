@@ -7,12 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The name servers that are compared.
- *
- * @param file ours, with the zone that the others have
- * @param chain ours, from the catalogue, through the plugins of a usual Corefile
- * @param kubernetes the same with the names of one cluster
- * @param policy ours, with an answer for each client
+ * The running servers of the DNS comparisons: three baselines and four Portolan configurations.
+ * @param file Portolan serving the same zone file as the baselines
+ * @param chain Portolan serving the service catalog through a typical plugin chain
+ * @param kubernetes the same chain with the {@code kubernetes} plugin
+ * @param policy Portolan choosing addresses by client subnet
  */
 record NameServers(
         NameServer nsd,
@@ -34,7 +33,9 @@ record NameServers(
             }
             """;
 
-    /** The further blocks have the ports that are TLS's and HTTPS's elsewhere. */
+    /**
+ * The second and third server blocks reuse the DoH and DoT ports for plain DNS.
+ */
     private static final String CATALOGUE =
             """
             clusterset.local:%1$d {
@@ -90,7 +91,9 @@ record NameServers(
         List.of(nsd, knot, bind, file, chain).forEach(NameServer::close);
     }
 
-    /** Each name has from one to five addresses. */
+    /**
+ * Generates a zone with one to five addresses per service.
+ */
     private static String zone() {
         StringBuilder zone =
                 new StringBuilder(

@@ -6,16 +6,21 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Queries that are pipelined over TCP and TLS, and how connections begin, beside other servers. */
+/**
+ * A comparison with other DNS servers of pipelined TCP and TLS throughput, and of the CPU cost of new DoT and DoH connections.
+ */
 final class OverStreams {
-    /** It takes 15,000 connections with HTTP/2 until all that begins one is compiled. */
+    /**
+ * The JIT needs about 15,000 HTTP/2 connections to compile all of the connection setup.
+ */
     private static final int MORE_CODE = 3;
 
     private OverStreams() {}
 
     /**
-     * @param folder where the certificate of the servers is
-     */
+ * Runs the comparisons.
+ * @param folder the directory with the servers' certificate
+ */
     static List<Row> measure(NameServers servers, Path folder, boolean quick) throws IOException {
         Pace pace = Pace.of(quick);
         NameServer ours = servers.file();

@@ -3,10 +3,9 @@ package dev.portolan.benchmarks.dns;
 import java.time.Duration;
 
 /**
- * For how long servers are asked.
- *
- * @param warming before the first round, each of ours
- * @param time of one round of one server
+ * The durations and the number of rounds of a DNS server comparison.
+ * @param warming the warm-up of each Portolan server before the first round
+ * @param time the time for which one server is under load in each round
  */
 record Pace(Duration warming, Duration time, int rounds) {
     static Pace of(boolean quick) {

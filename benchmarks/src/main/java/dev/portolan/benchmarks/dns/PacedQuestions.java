@@ -13,24 +13,26 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The mix of {@link Questions} over UDP at a steady rate, from one thread, to one server or to
- * several beside each other. A latency counts from when the question was due, so that those which
- * had to wait behind a slow one are seen as well. Questions that were due or under way while this
- * thread itself stood still are told apart: they say nothing of the server.
+ * A single-threaded load generator that sends the query mix of {@link Questions} at a fixed rate to one or more servers.
+ * 
+ * <p>Latency counts from the scheduled send time, which avoids coordinated omission. Queries that were due or in flight while this thread stalled are marked, because their latency is not the server's.
  */
 final class PacedQuestions {
     private static final Duration LOST = Duration.ofSeconds(1);
 
-    /** A turn of the loop that takes so long was interrupted. */
+    /**
+ * A longer loop iteration means that this thread was stalled.
+ */
     private static final Duration INTERRUPTED = Duration.ofNanos(200_000);
 
     private final byte[][] queries = Questions.mixed();
     private final byte[] answer = new byte[UdpSocket.MAX_PACKET];
 
-    /** When this thread went on after it had last been interrupted. */
     private long resumed;
 
-    /** How long the answers of one server took. */
+    /**
+ * The response latencies of one server.
+ */
     static final class Latencies {
         private final int[] micros;
         private final BitSet heldUp;
@@ -40,12 +42,16 @@ final class PacedQuestions {
             this.heldUp = heldUp;
         }
 
-        /** In the order of the questions, a second where there was no answer; not a copy. */
+        /**
+ * Returns the latencies in query order, with one second for a lost query. The array is not copied.
+ */
         int[] all() {
             return micros;
         }
 
-        /** Of those alone that say something of the server, the shortest first. */
+        /**
+ * Returns the latencies that no stall of the generator affected, in ascending order.
+ */
         int[] sorted() {
             return IntStream.range(0, micros.length)
                     .filter(number -> !heldUp.get(number))
@@ -55,14 +61,18 @@ final class PacedQuestions {
         }
     }
 
-    /** One server that is asked, and how long its answers took. */
+    /**
+ * The socket and the measurements for one server.
+ */
     private final class Line implements AutoCloseable {
         private final InetSocketAddress server;
         private final UdpSocket socket;
         private final int[] micros;
         private final BitSet heldUp = new BitSet();
 
-        /** By the id of a question under way: its number and one more; 0 for none. */
+        /**
+ * The sequence number plus one of each query in flight, by DNS message ID; 0 for none.
+ */
         private final int[] underWay = new int[queries.length];
 
         private int answered;
@@ -80,7 +90,9 @@ final class PacedQuestions {
             socket.send(queries[id], queries[id].length, socket.address().getAddress(), server);
         }
 
-        /** Whether any answer came. */
+        /**
+ * Records the responses that have arrived, and returns true if there were any.
+ */
         boolean hear(long start, double perSecond) throws IOException {
             int came = socket.receive(false);
             long now = System.nanoTime();
@@ -106,11 +118,10 @@ final class PacedQuestions {
     }
 
     /**
-     * Asks each server the same at the same time.
-     *
-     * @return for each server
-     */
-    @SuppressWarnings("ThreadPriorityCheck") // the kernel may have packets to bring on this core
+ * Sends the same queries to all ports simultaneously.
+ * @return the latencies for each port, in order
+ */
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding lets the kernel deliver packets.
     List<Latencies> ask(double perSecond, Duration time, int... ports) throws IOException {
         int count = (int) (perSecond * time.toNanos() / 1e9);
         List<Line> lines = new ArrayList<>();

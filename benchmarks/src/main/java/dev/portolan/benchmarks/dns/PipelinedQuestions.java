@@ -18,9 +18,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The mix of {@link Questions} over TCP or TLS: each client asks {@link #AT_ONCE}, and the next
- * when all of them are answered. They are sent together, but over TLS each in a record of its own:
- * there are servers that wait where more than one is in a record. On one thread.
+ * A single-threaded load generator that pipelines the query mix of {@link Questions} over TCP or TLS.
+ * 
+ * <p>Each client sends {@link #AT_ONCE} queries in one write and waits for all responses. Each query gets its own TLS record, because some servers stall if a record contains several.
  */
 final class PipelinedQuestions {
     private static final int CLIENTS = 16;
@@ -28,7 +28,6 @@ final class PipelinedQuestions {
     private static final int HEADER = 12;
     private static final int PREFIX = 2;
 
-    /** For a server that has stopped to answer. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
     private final List<ByteBuffer> batches = new ArrayList<>();
@@ -52,9 +51,9 @@ final class PipelinedQuestions {
     }
 
     /**
-     * @return how many were answered
-     * @throws IOException when an answer is an error, or none comes
-     */
+ * Generates load and returns the number of responses.
+ * @throws IOException on an error response or a timeout
+ */
     long ask(int port, boolean secure, Duration time) throws IOException {
         List<Client> clients = new ArrayList<>();
         var buffers = new TlsLink.Buffers();
@@ -84,7 +83,7 @@ final class PipelinedQuestions {
             now = System.nanoTime();
             heard = count > 0 ? now : heard;
             if (now - heard > SILENCE.toNanos()) {
-                throw new IOException("no answer for " + SILENCE.toSeconds() + " s");
+                throw new IOException("no response for " + SILENCE.toSeconds() + " s");
             }
         }
         return answers;
@@ -95,7 +94,9 @@ final class PipelinedQuestions {
         private final Link link;
         private final ByteBuffer answers = ByteBuffer.allocateDirect(2 * Link.ROOM);
 
-        /** Answers that are to come before the next questions. */
+        /**
+ * The responses still expected before the next batch is sent.
+ */
         private int left;
 
         Client(int port, boolean secure, TlsLink.Buffers buffers) throws IOException {
@@ -117,13 +118,15 @@ final class PipelinedQuestions {
             while (!secure.isReady()) {
                 secure.flush();
                 if (secure.read(answers) < 0 || System.nanoTime() > end) {
-                    throw new IOException("no TLS");
+                    throw new IOException("the TLS handshake failed or timed out");
                 }
             }
             return secure;
         }
 
-        /** How many answers have come. */
+        /**
+ * Reads the available responses and returns their number. Sends the next batch once none are outstanding.
+ */
         int goOn() throws IOException {
             int count = 0;
             if (link.read(answers) < 0) {
@@ -134,7 +137,7 @@ final class PipelinedQuestions {
                 int length = answers.getShort() & 0xffff;
                 int code = answers.get(answers.position() + 3) & 0xf;
                 if (length < HEADER || (code != 0 && code != Questions.NO_SUCH_NAME)) {
-                    throw new IOException("an answer with code " + code);
+                    throw new IOException("unexpected response with RCODE " + code);
                 }
                 answers.position(answers.position() + length);
                 count++;
@@ -166,7 +169,9 @@ final class PipelinedQuestions {
         }
     }
 
-    /** Sends what was written when it is flushed. */
+    /**
+ * A link that buffers writes until it is flushed.
+ */
     private static final class Together implements Link {
         private final Link wire;
         private final ByteBuffer written = ByteBuffer.allocateDirect(ROOM);

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * An answer for each client: resolvers name their clients' networks (RFC 7871), and these decide
- * which addresses there are and in which order.
+ * A benchmark of responses whose addresses are chosen and ordered by EDNS Client Subnet (RFC 7871). The baseline is NSD serving static responses.
  */
 final class PolicyAnswers {
     private static final double SHARE = 0.8;
@@ -42,7 +41,9 @@ final class PolicyAnswers {
                                 SHARE));
     }
 
-    /** One in four clients is in a network of one of the members. */
+    /**
+ * Builds one query per message ID. A quarter of them come from a member cluster's network.
+ */
     private static byte[][] queries() {
         SplittableRandom random = new SplittableRandom(2);
         byte[][] queries = new byte[0x10000][];
@@ -63,7 +64,7 @@ final class PolicyAnswers {
         longer.putShort((short) 11).putShort((short) CLIENT_SUBNET).putShort((short) 7);
         longer.putShort((short) IPV4).put((byte) PREFIX_BITS).put((byte) 0);
         longer.put((byte) (network >> 16)).put((byte) (network >> 8)).put((byte) network);
-        longer.put(11, (byte) 1); // one record in the additional section
+        longer.put(11, (byte) 1); // ARCOUNT = 1, for the OPT record
         return longer.array();
     }
 }

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Asks a name server as fast as it answers: each answer is followed by the next question. Four in
- * five are for an address that is there, the others for a name or a type that is not. On one
- * thread, in batches, so that it costs less than any server has to do.
+ * A closed-loop DNS load generator over UDP: each response triggers the next query. In the default mix, 80 % of the queries find an address, 10 % get NXDOMAIN and 10 % NODATA. It uses one thread and batched I/O, so that it costs less than any server under test.
  */
 final class Questions {
     private static final int COUNT = 0x10000;
     private static final int SOCKETS = 4;
 
-    /** Under way at once, for each socket: together they fit into a server's default buffer. */
+    /**
+ * The queries in flight per socket. All windows together fit into a server's default receive buffer.
+ */
     private static final int WINDOW = 48;
 
     private static final Duration LOST = Duration.ofMillis(100);
@@ -35,13 +35,16 @@ final class Questions {
     }
 
     /**
-     * @param queries one for each id
-     */
+ * Creates a generator with custom queries.
+ * @param queries one query for each DNS message ID
+ */
     Questions(byte[][] queries) {
         this.queries = queries;
     }
 
-    /** One question for each id, the same in every run. */
+    /**
+ * Returns the default mix, with one query per message ID. The mix is the same in every run.
+ */
     static byte[][] mixed() {
         byte[][] queries = new byte[COUNT][];
         SplittableRandom random = new SplittableRandom(1);
@@ -59,9 +62,9 @@ final class Questions {
     }
 
     /**
-     * @return how many were answered
-     * @throws IOException when an answer is an error
-     */
+ * Generates load and returns the number of responses.
+ * @throws IOException on an RCODE other than NOERROR and NXDOMAIN
+ */
     long ask(int port, Duration time) throws IOException {
         var server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         List<UdpSocket> sockets = new ArrayList<>();
@@ -78,7 +81,7 @@ final class Questions {
         }
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // the kernel may have packets to bring on this core
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding lets the kernel deliver packets.
     private long ask(List<UdpSocket> sockets, InetSocketAddress server, Duration time)
             throws IOException {
         long answers = 0;
@@ -119,7 +122,7 @@ final class Questions {
             int length = socket.read(i, answer);
             int code = answer[3] & 0xf;
             if (length < 12 || (code != 0 && code != NO_SUCH_NAME)) {
-                throw new IOException("an answer with code " + code);
+                throw new IOException("unexpected response with RCODE " + code);
             }
             byte[] query = next();
             socket.reply(i, query, query.length);
@@ -133,7 +136,9 @@ final class Questions {
         return queries[next];
     }
 
-    /** With EDNS and room for 1232 bytes (RFC 6891). */
+    /**
+ * Appends an OPT record with a UDP payload size of 1232 bytes (RFC 6891).
+ */
     private static byte[] withEdns(byte[] query) {
         byte[] longer = Arrays.copyOf(query, query.length + 11);
         longer[11] = 1;

@@ -13,17 +13,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
-/** What servers have shown that were asked in turns: each figure is the median of the rounds. */
+/**
+ * The results of putting several DNS servers under load in alternation, so that changes in machine speed affect all alike. Reported values are medians over the rounds.
+ */
 record Turns(Map<String, List<Seen>> seen) {
     /**
-     * One round of one server.
-     *
-     * @param perSecond answers
-     * @param micros of processor time for each
-     */
+ * The result of one server in one round.
+ * @param perSecond responses per second
+ * @param micros the server's CPU time per response
+ */
     record Seen(double perSecond, double micros) {}
 
-    /** Asks a server for so long, and says how many answers there were. */
+    /**
+ * A load that runs against a server for a given time and returns the number of responses.
+ */
     @FunctionalInterface
     interface Load {
         long ask(NameServer server, Duration time) throws IOException;
@@ -49,12 +52,16 @@ record Turns(Map<String, List<Seen>> seen) {
         return new Seen(answers * 1e9 / (System.nanoTime() - start), nanos / 1e3 / answers);
     }
 
-    /** How many times as many answers a second one has as the other. */
+    /**
+ * Returns a row with Portolan's throughput divided by the peer's.
+ */
     Row rate(String what, NameServer ours, NameServer peer, double factor) {
         return row(what, ours, peer, factor, (one, other) -> one.perSecond() / other.perSecond());
     }
 
-    /** How many times as much the other one works for an answer. */
+    /**
+ * Returns a row with the peer's CPU time per response divided by Portolan's.
+ */
     Row thrift(String what, NameServer ours, NameServer peer, double factor) {
         return row(what, ours, peer, factor, (one, other) -> other.micros() / one.micros());
     }
@@ -78,7 +85,9 @@ record Turns(Map<String, List<Seen>> seen) {
                 Optional.of(describe(peer) + "; portolan" + figures(our)));
     }
 
-    /** Processor time for one answer. */
+    /**
+ * Returns the median CPU time per response.
+ */
     double micros(NameServer server) {
         return median(of(server), Seen::micros);
     }

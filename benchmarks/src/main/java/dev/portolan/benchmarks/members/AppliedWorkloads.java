@@ -7,12 +7,16 @@ import dev.portolan.model.resource.ResourceType;
 import java.time.Duration;
 import java.util.Random;
 
-/** How long from a Placement in the federation's store to its workload in the member. */
+/**
+ * A benchmark of the time from writing a Placement until its Deployment exists in the member cluster.
+ */
 final class AppliedWorkloads {
     private static final int WARM_UPS = 10;
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** The loops gather for 20 ms: measurements begin at every point of that. */
+    /**
+ * The controllers batch changes for 20 ms. A random delay spreads the samples over that window.
+ */
     private static final int PAUSE_MILLIS = 60;
 
     private final OneMember bench;
@@ -27,7 +31,7 @@ final class AppliedWorkloads {
                 Sighting.of(
                         bench.federation(),
                         ResourceType.MEMBER_CLUSTERS,
-                        "the member is Ready",
+                        "the member to become Ready",
                         object -> MemberCluster.read(object.content()).isReady())) {
             bench.join();
             joined.millisSince(System.nanoTime(), LIMIT);
@@ -35,7 +39,9 @@ final class AppliedWorkloads {
         return Latencies.of(WARM_UPS, count, this::apply);
     }
 
-    /** A workload of its own each time, as users bring them. */
+    /**
+ * Propagates a new Deployment, and returns the latency in milliseconds.
+ */
     private double apply(int number) throws Exception {
         String name = "web-" + (WARM_UPS + number);
         OneMember.put(bench.federation(), ResourceType.DEPLOYMENTS, deployment(name));

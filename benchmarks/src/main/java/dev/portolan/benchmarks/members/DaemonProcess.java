@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** One control node with default settings, started by the launcher in a process of its own. */
+/**
+ * A control node with default settings in a child process, and a client for its API.
+ */
 record DaemonProcess(ChildProcess process, ControlClient api) implements AutoCloseable {
     /** Returns once the API serves. The working directory must be a built checkout. */
     static DaemonProcess start(Path folder) throws IOException {

@@ -7,12 +7,16 @@ import dev.portolan.model.service.MemberService;
 import java.time.Duration;
 import java.util.Random;
 
-/** How long until the federation's store knows of an endpoint that has become ready in a member. */
+/**
+ * A benchmark of the time from an endpoint becoming ready in a member cluster until the control store has it in a MemberService.
+ */
 final class EndpointReports {
     private static final int WARM_UPS = 20;
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** The loops gather for 20 ms: measurements begin at every point of that. */
+    /**
+ * The controllers batch changes for 20 ms. A random delay spreads the samples over that window.
+ */
     private static final int PAUSE_MILLIS = 60;
 
     private final OneMember bench;
@@ -74,7 +78,9 @@ final class EndpointReports {
                                         endpoint.ready() && endpoint.address().equals(address)));
     }
 
-    /** The service's only endpoint, ready. */
+    /**
+ * Replaces the service's endpoints with one ready address.
+ */
     private void endpoint(String address) {
         OneMember.put(
                 bench.member(),

@@ -7,7 +7,9 @@ import dev.portolan.benchmarks.ScratchFolder;
 import java.time.Duration;
 import java.util.List;
 
-/** {@code portolan bench members-idle}: the daemon's cost for members in which nothing changes. */
+/**
+ * The suite {@code portolan bench members-idle}: the daemon's CPU and memory use with many idle member clusters.
+ */
 public final class IdleMembersArea implements Area {
     private static final double GOAL_CORE_PERCENT = 30;
     private static final double GOAL_MEBIBYTES = 2_048;
@@ -20,7 +22,7 @@ public final class IdleMembersArea implements Area {
     @Override
     public List<Row> run(boolean quick) throws Exception {
         int count = quick ? 50 : 500;
-        // A minute covers the longest period of the daemon's loops, that of API discovery.
+        // One minute covers the daemon's least frequent periodic task, API discovery.
         Duration window = Duration.ofSeconds(quick ? 15 : 60);
         try (var folder = ScratchFolder.create("portolan-bench-idle");
                 var members = new SimulatedMembers(count, folder.path());

@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How long from a large member's joining to its being Ready with everything that it holds. */
+/**
+ * A benchmark of the time from joining a large member cluster until it is Ready with a full inventory of its nodes and pods.
+ */
 final class Inventories {
     static final int NODES = 1_000;
 
@@ -39,7 +41,7 @@ final class Inventories {
                 Sighting.of(
                         bench.federation(),
                         ResourceType.MEMBER_CLUSTERS,
-                        "the member is Ready with all nodes and pods",
+                        "the member to become Ready with all nodes and pods",
                         Inventories::isComplete)) {
             long start = System.nanoTime();
             bench.join();
@@ -71,7 +73,9 @@ final class Inventories {
         bench.member().write(pods);
     }
 
-    /** As large as pods are without their managed fields. */
+    /**
+ * Returns a pod of realistic size, without managedFields.
+ */
     private static Document pod(String name, String node, int number) {
         return Document.parse(
                 """

@@ -3,7 +3,9 @@ package dev.portolan.benchmarks.members;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Times of one kind of operation, in milliseconds. */
+/**
+ * The sorted latencies of a repeated operation, in milliseconds.
+ */
 record Latencies(List<Double> sorted) {
     Latencies {
         if (sorted.isEmpty()) {
@@ -12,16 +14,21 @@ record Latencies(List<Double> sorted) {
         sorted = sorted.stream().sorted().toList();
     }
 
-    /** One measurement. */
+    /**
+ * An operation that times itself.
+ */
     @FunctionalInterface
     interface Operation {
         /**
-         * @param number which one it is; negative while warming up
-         */
+ * Runs the operation once.
+ * @param number the index of the run; negative during warm-up
+ */
         double millis(int number) throws Exception;
     }
 
-    /** Measures one after the other. */
+    /**
+ * Runs the operation sequentially, and discards the warm-up runs.
+ */
     static Latencies of(int warmUps, int count, Operation operation) throws Exception {
         List<Double> millis = new ArrayList<>();
         for (int i = -warmUps; i < count; i++) {
@@ -34,10 +41,9 @@ record Latencies(List<Double> sorted) {
     }
 
     /**
-     * The nearest rank.
-     *
-     * @param share of the measurements that took no longer, above 0 and up to 1
-     */
+ * Returns a quantile by the nearest-rank method.
+ * @param share the quantile, above 0 and at most 1
+ */
     double quantile(double share) {
         return sorted.get((int) Math.ceil(share * sorted.size()) - 1);
     }

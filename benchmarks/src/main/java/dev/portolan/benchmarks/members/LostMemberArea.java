@@ -18,8 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code portolan bench members-lost}: the time from the declared loss of a member until the other
- * members have all of its Deployments. Every workload is on the lost member and has to move.
+ * The suite {@code portolan bench members-lost}: the time from declaring a member cluster lost until the others have all of its Deployments. Every workload starts on the lost member.
  */
 public final class LostMemberArea implements Area {
     private static final int MEMBERS = 10;

@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code portolan bench members}: one simulated member over real HTTP, the control store in memory.
- * Karmada's published figures (v1.3, 100 clusters, few objects at a time) are the goals where it
- * has them; the others are our own and say so. A full run adds the rows on the real clusters of the
- * {@link Lab}.
+ * The suite {@code portolan bench members}. It measures one simulated member cluster over HTTP with an in-memory control store, then runs the lost-member and idle suites. A full run adds the real clusters of the {@link Lab}.
+ * 
+ * <p>The goals are Karmada's published results (v1.3, 100 clusters, few objects at a time) where those exist, and otherwise our own.
  */
 public final class MembersArea implements Area {
     private static final String KARMADA = "Karmada v1.3, 100 clusters, published: ";

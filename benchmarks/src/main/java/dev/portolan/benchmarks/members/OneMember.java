@@ -40,8 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A federation of one simulated member, {@link #ROUND_TRIP_MILLIS} away over real HTTP and TLS: the
- * loops of {@code members} over a store in memory, with the patience of a real federation.
+ * A federation of one simulated member cluster, reached over HTTPS with a round trip of {@link #ROUND_TRIP_MILLIS}. The member controllers run with production timeouts over an in-memory store.
  */
 final class OneMember implements AutoCloseable {
     static final double ROUND_TRIP_MILLIS = 1;
@@ -89,7 +88,9 @@ final class OneMember implements AutoCloseable {
         return (about, severity, reason, message) -> {};
     }
 
-    /** Starts them; the member has not joined yet. */
+    /**
+ * Starts the simulated cluster and the controllers. The member has not joined yet.
+ */
     static OneMember start(int nodes) throws IOException, InterruptedException {
         return new OneMember(ScratchFolder.create("portolan-bench-members"), nodes);
     }
@@ -98,12 +99,13 @@ final class OneMember implements AutoCloseable {
         return NAME;
     }
 
-    /** The federation's objects. */
     ResourceStore federation() {
         return federation;
     }
 
-    /** The member's own objects, as its controllers see them. */
+    /**
+ * Returns the store behind the member's API server.
+ */
     ResourceStore member() {
         return fleet.members().getFirst().store();
     }
@@ -126,7 +128,9 @@ final class OneMember implements AutoCloseable {
                         """));
     }
 
-    /** Takes the member out of the federation again; returns when its loops have ended. */
+    /**
+ * Deletes the MemberCluster, and waits until the controllers have disconnected from it.
+ */
     void leave() throws InterruptedException, TimeoutException {
         StoredObject object =
                 federation.get(MemberCluster.key(NAME), ReadLevel.LOCAL).orElseThrow();
@@ -135,7 +139,7 @@ final class OneMember implements AutoCloseable {
         while (isConnected()) {
             if (System.nanoTime() > deadline) {
                 throw new TimeoutException(
-                        "not within " + LEAVING.toSeconds() + " s: the member has left");
+                        "the member was still connected " + LEAVING.toSeconds() + " s after its removal");
             }
             Thread.sleep(20);
         }

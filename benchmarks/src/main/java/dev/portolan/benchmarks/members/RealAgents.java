@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Measures the agents of the lab: their idle cost, and the time that a join takes. */
+/**
+ * A benchmark of the agent in the real clusters of the {@link Lab}: its idle CPU and memory use, and the duration of a join.
+ */
 record RealAgents(Lab lab) {
     private static final Duration IDLE_WINDOW = Duration.ofSeconds(40);
     private static final double GOAL_MEBIBYTES = 150;

@@ -6,7 +6,9 @@ import dev.portolan.benchmarks.Row;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code portolan bench members-real}: the rows of the members' table that need the lab. */
+/**
+ * The suite {@code portolan bench members-real}: propagation and agent benchmarks on the real clusters of the {@link Lab}.
+ */
 public final class RealMembersArea implements Area {
     @Override
     public String name() {

@@ -17,12 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Measures propagation to real members beside kubectl, and the writes after a control node's
- * restart.
- *
- * <p>The objects are Secrets, ServiceAccounts, headless Services and Deployments without replicas,
- * in equal parts. ConfigMaps are left out because the agents write some, and the metrics count by
- * kind.
+ * A comparison of propagation to real member clusters with running kubectl against each. It also counts the writes to members after a control node restarts.
+ * 
+ * <p>The objects are Secrets, ServiceAccounts, headless Services and Deployments without replicas, in equal parts. ConfigMaps are left out because the agents write some, and the metrics count by kind.
  */
 final class RealPropagation {
     private static final List<String> COLLECTIONS =

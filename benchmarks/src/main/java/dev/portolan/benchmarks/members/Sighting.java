@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
- * Waits for the first change of a store, from its making on, after which an object is as wanted.
+ * A store watch that records the time of the first event whose object satisfies a condition.
  */
 final class Sighting implements AutoCloseable {
     private final CompletableFuture<Long> seen = new CompletableFuture<>();
@@ -31,8 +31,9 @@ final class Sighting implements AutoCloseable {
     }
 
     /**
-     * @param what is waited for, for the message when it does not come
-     */
+ * Starts watching at the current revision.
+ * @param what the awaited event, for the timeout message
+ */
     static Sighting of(
             ResourceStore store, ResourceType type, String what, Predicate<StoredObject> wanted) {
         return new Sighting(store, type, what, wanted);
@@ -56,17 +57,16 @@ final class Sighting implements AutoCloseable {
     }
 
     /**
-     * Milliseconds from {@code startNanos} until it was seen.
-     *
-     * @throws TimeoutException saying what did not happen
-     */
+ * Waits for the event, and returns the milliseconds from {@code startNanos} to its arrival.
+ * @throws TimeoutException if no event matches in time
+ */
     double millisSince(long startNanos, Duration limit)
             throws InterruptedException, ExecutionException, TimeoutException {
         try {
             return (seen.get(limit.toMillis(), TimeUnit.MILLISECONDS) - startNanos) / 1e6;
         } catch (TimeoutException e) {
             TimeoutException named =
-                    new TimeoutException("not within " + limit.toSeconds() + " s: " + what);
+                    new TimeoutException("timed out after " + limit.toSeconds() + " s waiting for " + what);
             named.initCause(e);
             throw named;
         }

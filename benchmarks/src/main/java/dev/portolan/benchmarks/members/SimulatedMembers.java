@@ -39,13 +39,14 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Many simulated members, reached over TLS. Each renews its agent's Lease at the default pace, but
- * measures no latency: the probes between all pairs would use up the machine.
+ * A large set of simulated member clusters, reached over TLS. Each renews its agent's Lease at the default interval. Latency probes are off, because probing all pairs would saturate the machine.
  */
 final class SimulatedMembers implements AutoCloseable {
     static final String MEMBER_CLUSTERS = "/apis/portolan.dev/v1alpha1/memberclusters";
 
-    /** The members of a fleet start at once; too many would miss their deadline to listen. */
+    /**
+ * The members of a fleet start concurrently. In larger fleets they would exceed their startup timeout.
+ */
     private static final int FLEET_SIZE = 5;
 
     private static final int FIRST_NETWORK = 41;
@@ -110,7 +111,7 @@ final class SimulatedMembers implements AutoCloseable {
         Patience.until(
                 Duration.ofMinutes(5),
                 Duration.ofSeconds(2),
-                "a federation of healthy members",
+                "all members to become healthy",
                 () -> Optional.of(areHealthy(daemon)).filter(healthy -> healthy));
     }
 
@@ -135,7 +136,7 @@ final class SimulatedMembers implements AutoCloseable {
             socket.setSoTimeout((int) Duration.ofMinutes(1).toMillis());
             socket.startHandshake();
         } catch (IOException e) {
-            throw new UncheckedIOException(member.name() + " does not answer", e);
+            throw new UncheckedIOException("cannot connect to " + member.name(), e);
         }
     }
 

@@ -1,4 +1,6 @@
-/** How fast the federation's loops are with a member: what it reports, what is applied to it. */
+/**
+ * Benchmarks of member cluster management: joining, propagation, endpoint reporting, failover and idle cost.
+ */
 @NullMarked
 package dev.portolan.benchmarks.members;
 

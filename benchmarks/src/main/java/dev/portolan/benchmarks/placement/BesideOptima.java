@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How far the scheduler and the rebalancer stay behind the optimum. The gap is measured from the
- * bound, so that what the solver could not prove counts against us; where a rule is broken or a
- * replica has no place, the costs cannot be compared, and the federation is counted instead.
+ * A benchmark of the cost gap between the optimum and the placements of the scheduler and the rebalancer.
+ * 
+ * <p>The gap is relative to the solver's lower bound, so it is never understated. Placements with a violated constraint or an unplaced replica have no comparable cost, and are counted separately.
  */
 final class BesideOptima {
     private static final long STEPS = 300_000;

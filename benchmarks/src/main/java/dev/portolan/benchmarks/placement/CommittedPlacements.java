@@ -54,25 +54,30 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Placing with everything that belongs to it: the loop, the replicated log on disk, and the API for
- * programs.
+ * End-to-end placement benchmarks through the scheduling loop, the replicated log on disk, and the gRPC API.
  */
 final class CommittedPlacements implements AutoCloseable {
     private static final int CLUSTERS = 100;
     private static final int MANY_CLUSTERS = 1_000;
     private static final Namespace SHOP = new Namespace("shop");
 
-    /** What is placed there first is not measured: the machine is to be warm, as a daemon's is. */
+    /**
+ * The namespace of unmeasured placements that warm up the JIT.
+ */
     private static final Namespace WARM_UP = new Namespace("warm-up");
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final int LOST = 7;
 
-    /** After so many nothing is left that only weak references hold. */
+    /**
+ * Enough garbage collections to clear all weakly reachable objects.
+ */
     private static final int COLLECTIONS = 4;
 
-    /** Objects that are written in one transaction. */
+    /**
+ * The number of objects per transaction.
+ */
     private static final int BATCH = 200;
 
     private final InstantSource clock = InstantSource.system();
@@ -170,7 +175,9 @@ final class CommittedPlacements implements AutoCloseable {
         return rows;
     }
 
-    /** What the loop holds beside the state of the node that it runs in. */
+    /**
+ * Measures the heap that the scheduling loop retains in addition to the node's state.
+ */
     static List<Row> measureMemory(boolean quick) throws Exception {
         int workloads = quick ? 5_000 : 20_000;
         List<Row> rows = new ArrayList<>();
@@ -196,7 +203,9 @@ final class CommittedPlacements implements AutoCloseable {
         return rows;
     }
 
-    /** Workloads wait for a policy, and all are placed when it comes. */
+    /**
+ * Creates the workloads, then a policy that selects them all. Returns the placements per second from then on.
+ */
     private double placeAll(Namespace namespace, int workloads) {
         for (int from = 0; from < workloads; from += BATCH) {
             List<Write> batch = new ArrayList<>();
@@ -224,7 +233,9 @@ final class CommittedPlacements implements AutoCloseable {
         return workloads / ((System.nanoTime() - begin) / 1e9);
     }
 
-    /** The median of several clusters that are lost one after the other. */
+    /**
+ * Removes several member clusters in sequence, and returns the median failover time.
+ */
     private double loseSome() {
         return IntStream.range(0, LOST)
                 .mapToDouble(i -> loseOne())
@@ -234,7 +245,9 @@ final class CommittedPlacements implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Seconds from the report that the busiest member is gone until nothing is placed there. */
+    /**
+ * Deletes the busiest member cluster, and returns the time until no placement uses it.
+ */
     private double loseOne() {
         Map<String, Long> shares = new TreeMap<>();
         placements()
@@ -258,7 +271,7 @@ final class CommittedPlacements implements AutoCloseable {
                         Write.delete(
                                 key, store().get(key, ReadLevel.LOCAL).orElseThrow().revision())));
         await(
-                "nothing is left on " + busiest,
+                "all workloads to leave " + busiest,
                 () ->
                         placements().stream()
                                 .flatMap(placement -> placement.spec().clusters().stream())
@@ -325,7 +338,9 @@ final class CommittedPlacements implements AutoCloseable {
         }
     }
 
-    /** Ends the loops and tells how many bytes that has freed. */
+    /**
+ * Stops the scheduling loops, and returns the number of bytes that this frees.
+ */
     private long heldByLoops() {
         long with = heap();
         drivers.forEach(PlacementDriver::close);
@@ -333,7 +348,9 @@ final class CommittedPlacements implements AutoCloseable {
         return with - heap();
     }
 
-    /** What is in use after everything else has been collected. */
+    /**
+ * Returns the heap in use after garbage collection.
+ */
     private static long heap() {
         for (int i = 0; i < COLLECTIONS; i++) {
             System.gc();
@@ -360,7 +377,7 @@ final class CommittedPlacements implements AutoCloseable {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("not within a minute: " + what);
+                throw new IllegalStateException("timed out after one minute waiting for " + what);
             }
             LockSupport.parkNanos(20_000_000);
         }

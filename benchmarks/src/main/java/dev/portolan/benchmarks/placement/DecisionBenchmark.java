@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One decision with spread, latency and storage, over a fleet of clusters of ten node shapes each;
- * each is another workload's. One thread.
+ * A single-threaded JMH benchmark of one scheduling decision with spread, latency and storage rules. Each cluster has ten node shapes, and the calls cycle through 1,000 workloads.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)

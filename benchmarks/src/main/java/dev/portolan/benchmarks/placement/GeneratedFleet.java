@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Clusters of ten node shapes in twenty regions, and workloads for them; the same for a seed. */
+/**
+ * A deterministic generator of member clusters and workloads for the scheduler benchmarks. The clusters span twenty regions and have ten node shapes each.
+ */
 final class GeneratedFleet {
     private static final int SHAPES = 10;
     private static final int REGIONS = 20;
@@ -34,7 +36,9 @@ final class GeneratedFleet {
         return aFleet(members()).build();
     }
 
-    /** Each has measured its way to one cluster of every region. */
+    /**
+ * Generates the clusters, each with a measured latency to one cluster in every region.
+ */
     List<ClusterFixture> members() {
         List<ClusterFixture> members = new ArrayList<>();
         for (int i = 0; i < clusters; i++) {
@@ -57,9 +61,8 @@ final class GeneratedFleet {
     }
 
     /**
-     * Workloads of a few policies, which spread over regions and know where the clients are; no two
-     * ask for the same. One in four has fresh copies of its volumes somewhere.
-     */
+ * Generates workloads with random resource requests under twenty shared policies. Every fourth has a fresh volume replica on one cluster.
+ */
     List<PlacementRequest> requests(int count, int mostReplicas) {
         List<PlacementPolicy> policies = new ArrayList<>();
         for (int i = 0; i < POLICIES; i++) {
@@ -85,7 +88,9 @@ final class GeneratedFleet {
         return requests;
     }
 
-    /** Spreads over regions, near clients in two of them. */
+    /**
+ * Generates a policy that spreads over regions and has clients in two random regions.
+ */
     PolicyFixture policy(String name) {
         return aPolicy(name)
                 .dividing(ReplicaRule.Division.Capacity)

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a seeded federation costs at best, with every replica placed and no rule broken. Computed
- * once by a solver, and kept in {@code optima.tsv}.
- *
- * @param cost of the best solution that was found
- * @param bound no solution costs less; 0.01 % below the cost where that is proven to be the least
- * @param seconds that the solver took
+ * The lowest known cost of placing all replicas of a {@link SeededFederation} without violating a constraint. A solver computed it once, and {@code optima.tsv} stores it.
+ * @param cost the cost of the best solution found
+ * @param bound a proven lower bound; within 0.01 % of the cost if the solver finished
+ * @param seconds the solver's running time
  */
 public record Optimum(long seed, double cost, double bound, double seconds) {
-    /** All that are kept, by their seeds. */
+    /**
+ * Loads all recorded optima, in seed order.
+ */
     public static List<Optimum> all() throws IOException {
         try (InputStream in = Optimum.class.getResourceAsStream("optima.tsv")) {
             byte[] bytes = Objects.requireNonNull(in, "optima.tsv is missing").readAllBytes();

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** {@code portolan bench placement}. */
+/**
+ * The suite {@code portolan bench placement}: decision latency, bulk placement, the scheduling loop, and the gap to the optimum.
+ */
 public final class PlacementArea implements Area {
     private static final double P50_MICROS = 200;
     private static final double P99_MICROS = 1_000;
@@ -62,7 +64,9 @@ public final class PlacementArea implements Area {
         return Objects.requireNonNull(decisions.get(clusters)).getPercentile(percentile);
     }
 
-    /** How long decisions take, by the number of clusters. */
+    /**
+ * Runs {@link DecisionBenchmark}, and returns its latency statistics by number of clusters.
+ */
     private static Map<Integer, Statistics> decisions(boolean quick) throws RunnerException {
         var options =
                 new OptionsBuilder()

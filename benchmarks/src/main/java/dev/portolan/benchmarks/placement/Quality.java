@@ -29,7 +29,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** How good the placement of a seeded federation becomes. */
+/**
+ * A harness that runs the scheduler and the rebalancer on a {@link SeededFederation}, so that their cost can be compared with the optimum.
+ */
 public final class Quality {
     private static final long SEED = 1;
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -47,7 +49,10 @@ public final class Quality {
         return objective;
     }
 
-    /** What the scheduler makes of workloads that come together, as the placing loop does it. */
+    /**
+ * Places all workloads as one batch, largest first, as the scheduling loop does.
+ * @return the replica counts, indexed by workload and cluster
+ */
     public int[][] greedy() {
         Integer[] order = new Integer[federation.requests().size()];
         Arrays.setAll(order, workload -> workload);
@@ -74,7 +79,9 @@ public final class Quality {
         return workload.request().cpu().value() * workload.replicas();
     }
 
-    /** What is taken of the clusters so far. */
+    /**
+ * The plans made so far, and the capacity that they reserve on each cluster.
+ */
     private final class Seats implements Together.Board<Integer> {
         private final Scheduler scheduler = Scheduler.standard();
         private final FleetView empty = federation.view();
@@ -127,7 +134,9 @@ public final class Quality {
         }
     }
 
-    /** What the rebalancer makes of it when all its moves are made. */
+    /**
+ * Runs the rebalancer on an allocation, with no limit on the number of moves.
+ */
     public Proposal rebalance(int[][] shares, long steps) {
         List<PlacementRequest> placed = new ArrayList<>();
         Claim[] claims = new Claim[federation.view().members().size()];

@@ -17,21 +17,25 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * A small federation that is short of the best places: 3 to 12 clusters on a map of regions, 5 to
- * 40 workloads with clients somewhere on it, which together need 30 % to 85 % of all cores. The
- * same for a seed.
+ * A small placement problem, generated from a seed, in which workloads compete for the best clusters. It has 3 to 12 clusters on a two-dimensional latency map, and 5 to 40 workloads that request 30 % to 85 % of all cores.
  */
 public final class SeededFederation {
     private static final int NODE_CORES = 16;
     private static final int NODE_GIBIBYTES = 64;
 
-    /** One workload in so many cannot leave the primary of its volumes; such are placed first. */
+    /**
+ * One workload in ten is pinned to the primary cluster of its volumes. These come first in the list.
+ */
     private static final int WITH_VOLUMES = 10;
 
-    /** The longest way over the map. */
+    /**
+ * The side of the square latency map.
+ */
     private static final double WIDTH_MILLIS = 150;
 
-    /** The weights of the scores that a policy has by default. */
+    /**
+ * The default score weights of a policy.
+ */
     private static final double CAPACITY = 1;
 
     private static final double LATENCY = 2;
@@ -43,11 +47,10 @@ public final class SeededFederation {
     private final List<Places> places = new ArrayList<>();
 
     /**
-     * Into how many places a workload is divided.
-     *
-     * @param count clusters, which have the same number of replicas but for the odd ones
-     * @param inRegions whether each has to be in another region
-     */
+ * The required division of a workload.
+ * @param count the number of clusters, whose replica counts differ by at most one
+ * @param inRegions true if the clusters must be in different regions
+ */
     public record Places(int count, boolean inRegions) {}
 
     private record Point(double x, double y) {
@@ -76,15 +79,16 @@ public final class SeededFederation {
     }
 
     /**
-     * Makes one.
-     *
-     * @param stability the weight that moves have to outweigh; 0 where they are free
-     */
+ * Generates the problem for a seed.
+ * @param stability the score weight that penalizes moves; 0 makes them free
+ */
     public static SeededFederation of(long seed, double stability) {
         return new SeededFederation(new SplittableRandom(seed), stability);
     }
 
-    /** A third goes as a whole, a third to two or three clusters, a third to regions. */
+    /**
+ * Generates a workload. Without volumes, it is equally likely to be packed into one cluster, divided over two or three clusters, or spread over regions.
+ */
     private PlacementRequest request(
             int number, boolean hasVolumes, int clusters, int regions, RandomGenerator random) {
         PolicyFixture policy = aPolicy("p" + number);
@@ -162,17 +166,23 @@ public final class SeededFederation {
         return "c%02d".formatted(cluster);
     }
 
-    /** Without any workload. */
+    /**
+ * Returns the clusters, with nothing placed on them.
+ */
     public FleetView view() {
         return view;
     }
 
-    /** In the order in which they come. */
+    /**
+ * Returns the workloads in order of arrival.
+ */
     public List<PlacementRequest> requests() {
         return List.copyOf(requests);
     }
 
-    /** By workload, in their order. */
+    /**
+ * Returns the division of each workload, in the order of {@link #requests()}.
+ */
     public List<Places> places() {
         return List.copyOf(places);
     }

@@ -15,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Places all workloads of a federation one after the other, each beside those before it. */
+/**
+ * A benchmark that places 100,000 workloads on 1,000 clusters with one thread. Each decision sees the capacity reserved by the earlier ones.
+ */
 final class WholeFederation {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final int CLUSTERS = 1_000;
@@ -41,7 +43,7 @@ final class WholeFederation {
         long placed = requests.stream().mapToLong(federation::place).sum();
         double seconds = (System.nanoTime() - begin) / 1e9;
         if (placed < count) {
-            throw new IllegalStateException("only " + placed + " replicas found a place");
+            throw new IllegalStateException("only " + placed + " replicas were placed");
         }
         return Row.of(
                 "initial placement of %,d workloads on %,d clusters, one thread"

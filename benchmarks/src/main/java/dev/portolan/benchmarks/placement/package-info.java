@@ -1,4 +1,6 @@
-/** How fast placements are decided. */
+/**
+ * Benchmarks of the scheduler: decision latency, commit throughput, memory, and placement quality against a solver's optimum.
+ */
 @NullMarked
 package dev.portolan.benchmarks.placement;
 

@@ -31,7 +31,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** {@code portolan bench volumes}: the mover over loopback, from disk to disk. */
+/**
+ * The suite {@code portolan bench volumes}: full and incremental volume replication from disk to disk over loopback.
+ */
 public final class VolumesArea implements Area {
     private static final GroupName GROUP = new GroupName(new Namespace("bench"), "db", "data");
     private static final Epoch EPOCH = new Epoch(1);
@@ -114,16 +116,17 @@ public final class VolumesArea implements Area {
     }
 
     /**
-     * One generation on its way.
-     *
-     * @param frozen seconds during which nothing may be written to the volume
-     * @param cutting seconds until the cut was durable, those of {@code frozen} among them
-     * @param sending seconds after that, until the copy was durable and acknowledged
-     */
+ * The measurements of replicating one generation.
+ * @param frozen the time during which writes to the volume must pause
+ * @param cutting the time until the snapshot is durable, including that pause
+ * @param sending the time from then until the replica is durable and acknowledged
+ */
     private record Copied(
             double frozen, double cutting, double sending, GenerationSender.Sent sent) {}
 
-    /** A volume, its store, and a receiver with a store of its own on the same disk. */
+    /**
+ * A source volume with its generation store, and a receiver with its own store on the same disk.
+ */
     private record Pair(
             ScratchFolder folder,
             Path volume,
@@ -182,7 +185,9 @@ public final class VolumesArea implements Area {
         }
     }
 
-    /** Files of random bytes, a hundred to a folder. */
+    /**
+ * Writes files of random bytes, 100 per directory.
+ */
     private static void fill(Path volume, int files, int size) throws IOException {
         Random random = new Random(1);
         byte[] piece = new byte[Math.min(size, MEBI)];
@@ -198,10 +203,9 @@ public final class VolumesArea implements Area {
     }
 
     /**
-     * Writes one page in a hundred anew, here and there.
-     *
-     * @return how many bytes have changed
-     */
+ * Overwrites every hundredth page of each file, from a random offset.
+ * @return the number of bytes changed
+ */
     private static long changeOnePercent(Path volume) throws IOException {
         Random random = new Random(2);
         byte[] page = new byte[PAGE];

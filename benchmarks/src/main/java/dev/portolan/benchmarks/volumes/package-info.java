@@ -1,4 +1,6 @@
-/** How fast volumes are carried, and how little of them. */
+/**
+ * Benchmarks of volume replication: throughput, snapshot time and bytes transferred.
+ */
 @NullMarked
 package dev.portolan.benchmarks.volumes;
 

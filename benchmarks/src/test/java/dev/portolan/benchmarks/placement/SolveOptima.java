@@ -19,9 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Adds to {@code optima.tsv} what is missing there: takes a minute for each hard seed, can be
- * stopped and goes on where it was, and runs only where it is asked for by its name. Seeds for
- * which no solution is found are left out.
+ * A tool that solves the seeds missing from {@code optima.tsv}. It runs only when selected by name, takes a minute per hard seed, and can be interrupted and resumed. Seeds without a solution are omitted.
  */
 class SolveOptima {
     private static final Path FILE =

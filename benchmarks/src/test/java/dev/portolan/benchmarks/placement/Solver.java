@@ -15,10 +15,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The least cost at which a seeded federation has every replica placed and no rule broken, as a
- * mixed-integer program: for each workload and cluster whether it gets the larger share, the
- * smaller or none. The cost of filling a cluster, a parabola, is bounded by tangents from below, so
- * that the bound holds for the parabola too.
+ * A mixed-integer program for the cheapest feasible placement of a {@link SeededFederation}.
+ * 
+ * <p>An even division yields shares of two sizes. Binary variables say whether a cluster gets a workload's larger share, its smaller share, or none. The quadratic utilization cost is approximated from below by tangents, so the lower bound also holds for the true cost.
  */
 final class Solver {
     private static final int TANGENTS = 60;
@@ -31,11 +30,10 @@ final class Solver {
     private final MPVariable[][] smaller;
 
     /**
-     * What was found.
-     *
-     * @param value of the best solution, by the objective itself
-     * @param bound no solution costs less
-     */
+ * The solver's result.
+ * @param value the true objective value of the best solution
+ * @param bound a proven lower bound on the cost
+ */
     record Solution(Value value, double bound) {}
 
     private Solver(SeededFederation federation, Objective objective) {
@@ -47,7 +45,9 @@ final class Solver {
         this.smaller = new MPVariable[larger.length][objective.supply().size()];
     }
 
-    /** Empty where nothing was found: no solution without a broken rule, or no time. */
+    /**
+ * Solves the problem. Returns empty if it is infeasible or no solution was found in time.
+ */
     static Optional<Solution> solve(
             SeededFederation federation, Objective objective, Duration limit) {
         Solver solver = new Solver(federation, objective);
@@ -95,7 +95,9 @@ final class Solver {
         return smaller(workload) + 1;
     }
 
-    /** So many larger and smaller shares, one in a cluster, and where asked one in a region. */
+    /**
+ * Requires the right number of larger and smaller shares, with at most one per cluster or, if the policy says so, per region.
+ */
     private void divide(int workload) {
         Demand demand = objective.demands().get(workload);
         SeededFederation.Places places = federation.places().get(workload);

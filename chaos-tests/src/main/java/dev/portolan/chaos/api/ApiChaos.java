@@ -40,7 +40,7 @@ public final class ApiChaos implements Callable<Integer> {
     @Option(
             names = "--inputs",
             description =
-                    "How many in all, 250,000 for each seed from 1 on (default: ${DEFAULT-VALUE}).")
+                    "Total number of inputs. Seeds count from 1 and run 250,000 each (default: ${DEFAULT-VALUE}).")
     private long inputs = 1_000_000;
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("api.tsv");
@@ -48,7 +48,7 @@ public final class ApiChaos implements Callable<Integer> {
     @Option(names = "--replay", description = "Only run the input in this file.")
     private @Nullable Path replay;
 
-    @Option(names = "--folder", description = "For the corpus, logs and failing inputs.")
+    @Option(names = "--folder", description = "The directory for the corpus, logs and failing inputs.")
     private Path folder = Path.of("chaos-tests", "target", "chaos", "api");
 
     private ApiChaos() {}
@@ -72,6 +72,9 @@ public final class ApiChaos implements Callable<Integer> {
         return 0;
     }
 
+/**
+ * Fuzzes with one seed, records the result, and returns true if there was no finding.
+ */
     private boolean passes(long seed, FuzzResults file, String commit)
             throws IOException, InterruptedException {
         long wanted = Math.min(PER_SEED, inputs - (seed - 1) * PER_SEED);
@@ -89,7 +92,7 @@ public final class ApiChaos implements Callable<Integer> {
                                 .filter(line -> line.startsWith("== Java Exception"))
                                 .toList());
         if (exitCode != 0 || executed < wanted) {
-            findings.add("Jazzer ended with code " + exitCode + " after " + executed + " inputs");
+            findings.add("Jazzer exited with code " + exitCode + " after " + executed + " inputs");
         }
         file.add(seed, commit, findings, executed, edges, seconds);
         PrintWriter out = spec.commandLine().getOut();
@@ -101,7 +104,9 @@ public final class ApiChaos implements Callable<Integer> {
         return findings.isEmpty();
     }
 
-    /** Jazzer lengthens its inputs slowly, and short ones do not reach deep fields. */
+    /**
+ * Adds random inputs to the corpus. Jazzer lengthens its inputs slowly, and short ones do not reach deeply nested fields.
+ */
     private void addRandomInputs(long seed) throws IOException {
         var random = new Random(seed);
         byte[] input = new byte[128];

@@ -29,8 +29,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Jazzer's entry point: the real request handling over a store in memory. Every input starts from
- * the same objects, so that it can be replayed alone. For one thread.
+ * Jazzer's entry point, which runs the real request handling over an in-memory store. Every input starts from the same objects, so that it can be replayed alone. Not thread-safe.
  */
 public final class ApiFuzzTarget {
     private static final int MAX_REQUESTS = 3;
@@ -40,7 +39,9 @@ public final class ApiFuzzTarget {
     private final List<Subject> subjects = new ArrayList<>();
     private final KubernetesApi api;
 
-    /** A kind, the object that requests are derived from, and the stored objects to return to. */
+    /**
+ * A kind under test, the object that requests are derived from, and the stored objects to restore after each input.
+ */
     private record Subject(ServedKind kind, ObjectNode sample, List<StoredObject> baseline) {}
 
     private ApiFuzzTarget() {
@@ -77,7 +78,7 @@ public final class ApiFuzzTarget {
                                 kind, "POST", RequestGenerator.JSON, Rendering.bytes(sample)));
         if (given.isObject() && created instanceof Answer.Whole whole && whole.code() != 201) {
             throw new IllegalStateException(
-                    "a sample is refused: " + new String(whole.body(), StandardCharsets.UTF_8));
+                    "the API rejected a sample: " + new String(whole.body(), StandardCharsets.UTF_8));
         }
         // Kinds with a sample are chosen four times as often.
         subjects.addAll(
@@ -113,10 +114,10 @@ public final class ApiFuzzTarget {
         if (code >= 400
                 || request.method().equals("GET")
                 || request.parameter("dryRun").isPresent()) {
-            throw finding("a forbidden change with status " + code, request);
+            throw finding("an unexpected store change with status " + code, request);
         }
         if (send(RequestGenerator.plain(kind, "GET", RequestGenerator.TABLE, new byte[0])) != 200) {
-            throw finding("a list that fails", request);
+            throw finding("a failed list request", request);
         }
     }
 

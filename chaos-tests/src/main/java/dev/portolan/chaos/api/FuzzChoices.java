@@ -3,7 +3,9 @@ package dev.portolan.chaos.api;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Reads a fuzzer's input as a series of choices. After its end, every choice is the first one. */
+/**
+ * A fuzzer input, read as a series of choices. Once the input is exhausted, every choice returns its first option.
+ */
 final class FuzzChoices {
     private static final List<String> WORDS =
             List.of(

@@ -11,7 +11,9 @@ import dev.portolan.api.schema.Schema;
 import java.util.List;
 import java.util.Map;
 
-/** Generates and changes objects along their schema, so that most of them get past validation. */
+/**
+ * Generates and mutates objects according to their schema, so that most of them pass validation.
+ */
 final class ObjectMutator {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final Schema ANY = new Schema.Any(false);
@@ -80,7 +82,9 @@ final class ObjectMutator {
         }
     }
 
-    /** Returns a JSON pointer that mostly exists in the value. */
+    /**
+ * Returns a JSON pointer that usually resolves within the value.
+ */
     String pointer(JsonNode value) {
         if (value.isEmpty() || choose.oneIn(5)) {
             return choose.oneIn(3) ? "/" + choose.text() : "";

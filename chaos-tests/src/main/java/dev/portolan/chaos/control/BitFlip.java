@@ -13,8 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Changes bits in a follower's files while it is down. Either it says why it does not start, and is
- * replaced, or it notices what it lacks and gets it from the others.
+ * A fault that flips bits in a follower's files while the follower is down. On restart, the node must either recover the damaged data from its peers, or refuse to start and log the cause. A node that refuses is replaced.
  */
 final class BitFlip {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -45,15 +44,17 @@ final class BitFlip {
         cluster.start(node);
         try {
             cluster.awaitReady(node, PATIENCE);
-            events.add("node " + node + " came back by itself");
+            events.add("node " + node + " recovered by itself");
         } catch (StuckException e) {
             String why = cluster.process(node).awaitEnd(Duration.ZERO).orElseThrow(() -> e);
-            events.add("node " + node + " refused, and is replaced: " + why);
+            events.add("node " + node + " refused to start and is replaced: " + why);
             new Operator(cluster, random).replace(node);
         }
     }
 
-    /** Every kind of file as often as another, the small ones too. */
+    /**
+ * Picks a kind of file first and then a file of that kind, so that small metadata files are hit as often as journal segments.
+ */
     private Path anyFile(int node) throws IOException {
         Map<String, List<Path>> byKind = new TreeMap<>();
         try (Stream<Path> all = Files.walk(cluster.directory(node))) {
@@ -83,7 +84,7 @@ final class BitFlip {
             file.seek(at);
             file.write(old ^ (1 << bit));
             events.add(
-                    "node %d: bit %d of byte %d of %d in %s"
+                    "node %d: flipped bit %d of byte %d of %d in %s"
                             .formatted(node, bit, at, used, path.getFileName()));
         }
     }
@@ -96,7 +97,9 @@ final class BitFlip {
         }
     }
 
-    /** Up to the last byte that is not zero: journals are longer than what is in them. */
+    /**
+ * Returns the file's length without trailing zeros, because journal segments are preallocated.
+ */
     private static long used(RandomAccessFile file) throws IOException {
         byte[] block = new byte[64 * 1024];
         for (long end = file.length(); end > 0; end -= block.length) {

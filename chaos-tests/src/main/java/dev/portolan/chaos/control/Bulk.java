@@ -5,14 +5,18 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Fills the log: a few keys are written over and over with large values. For one thread. */
+/**
+ * A client that grows the Raft log by overwriting a few keys with large values. Not thread-safe.
+ */
 final class Bulk implements AutoCloseable {
     private static final int KEYS = 4;
     private static final int VALUE_BYTES = 200_000;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration IN_ALL = Duration.ofMinutes(5);
 
-    /** Finds the door of a node that takes large writes best: the leader's. */
+    /**
+ * Finds the client address of the leader, which handles large writes best.
+ */
     interface Door {
         Network.Address find() throws InterruptedException;
     }
@@ -22,13 +26,16 @@ final class Bulk implements AutoCloseable {
     private @Nullable DoorClient connection;
 
     /**
-     * @param door looked for again when a write fails
-     */
+ * Creates a writer that connects on first use.
+ * @param door called again after each failed write
+ */
     Bulk(Door door) {
         this.door = door;
     }
 
-    /** Returns after so many bytes were acknowledged, and the keys are small again. */
+    /**
+ * Writes until at least {@code bytes} are acknowledged, then resets the keys to small values.
+ */
     void write(long bytes) throws IOException, InterruptedException {
         for (int key = 0; key < KEYS; key++) {
             write("create", key, "small");
@@ -50,7 +57,7 @@ final class Bulk implements AutoCloseable {
     }
 
     private void write(String how, int key, String value) throws IOException, InterruptedException {
-        String last = "not asked in time";
+        String last = "the deadline passed before the first attempt";
         while (System.nanoTime() < end) {
             try {
                 if (connection == null) {
@@ -66,6 +73,6 @@ final class Bulk implements AutoCloseable {
             close();
             Thread.sleep(100);
         }
-        throw new StuckException("a large write was answered: " + last);
+        throw new StuckException("a large write did not succeed in time; last response: " + last);
     }
 }

@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Nodes are added, removed and replaced, and leadership is handed over, while clients write and
- * nodes are killed.
+ * A fault that adds, removes and replaces nodes and transfers leadership, while clients write and nodes are killed.
  */
 final class ChangingNodes {
     private static final int CHANGES = 5;
@@ -35,7 +34,7 @@ final class ChangingNodes {
         for (int change = 0; change < CHANGES; change++) {
             if (random.nextBoolean()) {
                 int node = anyNode();
-                events.add("node " + node + ": kill -9 and start");
+                events.add("node " + node + ": kill -9 and restart");
                 cluster.process(node).kill();
                 cluster.start(node);
             }
@@ -45,13 +44,15 @@ final class ChangingNodes {
         return anomalies;
     }
 
-    /** With two nodes, neither can be killed for good: the other could not go on alone. */
+    /**
+ * Makes one random change. A node of a two-node cluster is never replaced, because the other node alone has no quorum.
+ */
     private void change() throws IOException, InterruptedException {
         int size = cluster.nodes().size();
         int chance = random.nextInt(4);
         if (chance == 0) {
             int node = anyNode();
-            events.add("node " + node + " is to lead");
+            events.add("leadership is transferred to node " + node);
             operator.handOver(node);
         } else if (chance == 1 && size > 2) {
             int node = anyNode();
@@ -77,9 +78,9 @@ final class ChangingNodes {
     private void remove(int node) throws IOException, InterruptedException {
         events.add("node " + node + " is removed");
         operator.remove(node);
-        String why = cluster.process(node).awaitEnd(LEAVING).orElse("it still runs");
+        String why = cluster.process(node).awaitEnd(LEAVING).orElse("the process is still running");
         if (!why.contains("was removed")) {
-            anomalies.add("node " + node + " was removed, but: " + why);
+            anomalies.add("node " + node + " did not exit because of its removal: " + why);
         }
         cluster.process(node).kill();
     }

@@ -22,19 +22,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Control nodes, numbered from 1, as processes with disks and links of ours, below one folder.
- * Three found the cluster; there is a place for one more. For one thread, but for {@link #anyDoor}.
+ * A control cluster of real processes whose disks and network the test controls. Nodes are numbered from 1: three bootstrap the cluster, and a fourth can join. All files are under one directory.
+ * 
+ * <p>Not thread-safe, except for {@link #anyDoor}.
  */
 final class ChaosCluster implements AutoCloseable {
     static final List<Integer> FOUNDERS = List.of(1, 2, 3);
 
-    /** All that there may be. */
+    /**
+ * All node numbers, including the spare that can join later.
+ */
     static final List<Integer> PLACES = List.of(1, 2, 3, 4);
 
     private static final Duration ASKING = Duration.ofSeconds(2);
     private static final Duration READING = Duration.ofMinutes(1);
 
-    /** One object of a node. */
+    /**
+ * The value of a key on one node, and the revision that wrote it.
+ */
     record Stored(long revision, String value) {}
 
     private final Path folder;
@@ -44,15 +49,16 @@ final class ChaosCluster implements AutoCloseable {
     private final Set<Integer> joining = new HashSet<>();
     private final Network network;
 
-    /** Who belongs to the cluster; replaced as a whole. */
+    /**
+ * The current membership. The list is immutable, because client threads read it.
+ */
     private volatile List<Integer> nodes = FOUNDERS;
 
     /**
-     * Starts nothing yet.
-     *
-     * @param network is closed with the cluster
-     * @param library empty for ordinary disks, which keep everything and have no faults
-     */
+ * Prepares the nodes without starting them.
+ * @param network closed together with the cluster
+ * @param library the fault injection library, or empty for ordinary disks
+ */
     ChaosCluster(Path folder, Engine engine, Network network, Optional<PreloadLibrary> library)
             throws IOException {
         this.folder = folder;
@@ -80,7 +86,9 @@ final class ChaosCluster implements AutoCloseable {
         return engine;
     }
 
-    /** Who belongs to the cluster, as far as we were told. */
+    /**
+ * Returns the current membership as the test tracks it.
+ */
     List<Integer> nodes() {
         return nodes;
     }
@@ -94,7 +102,9 @@ final class ChaosCluster implements AutoCloseable {
                         .toList();
     }
 
-    /** That of a node that belongs to the cluster. */
+    /**
+ * Returns the client address of a random node in the current membership. Thread-safe.
+ */
     Network.Address anyDoor(RandomGenerator random) {
         List<Integer> now = nodes;
         return door(now.get(random.nextInt(now.size())));
@@ -146,19 +156,25 @@ final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    /** Removes everything that a node has on its disk, and nobody knows. It must not run. */
+    /**
+ * Deletes a node's data without changing the membership. The node must not be running.
+ */
     void wipe(int node) throws IOException {
         Files.createDirectories(directory(node));
         Folders.clear(directory(node));
     }
 
-    /** As above; from now on it waits to be added when it starts. */
+    /**
+ * Wipes a node and makes its later starts wait to be added to the cluster.
+ */
     void prepareToJoin(int node) throws IOException {
         wipe(node);
         joining.add(node);
     }
 
-    /** Revision and checksum of a node's state; empty when it does not answer. */
+    /**
+ * Returns the revision and checksum of a node's state, or empty if the node does not respond.
+ */
     Optional<String> status(int node) {
         return ask(node, "status", READING);
     }
@@ -171,7 +187,9 @@ final class ChaosCluster implements AutoCloseable {
         }
     }
 
-    /** The node that says that it leads, in the highest term; among {@code candidates}. */
+    /**
+ * Returns the candidate that claims leadership in the highest term, if any does.
+ */
     OptionalInt leader(List<Integer> candidates) {
         int leader = 0;
         long highest = 0;
@@ -185,7 +203,9 @@ final class ChaosCluster implements AutoCloseable {
         return highest == 0 ? OptionalInt.empty() : OptionalInt.of(leader);
     }
 
-    /** As above, once there is one. */
+    /**
+ * Waits until one of the candidates claims leadership, and returns it.
+ */
     int awaitLeader(List<Integer> candidates, Duration patience) throws InterruptedException {
         long end = System.nanoTime() + patience.toNanos();
         while (System.nanoTime() < end) {
@@ -195,20 +215,19 @@ final class ChaosCluster implements AutoCloseable {
             }
             Thread.sleep(50);
         }
-        throw new StuckException("none of " + candidates + " leads after " + patience);
+        throw new StuckException("none of the nodes " + candidates + " became leader within " + patience);
     }
 
-    /** Waits until a node has everything that was acknowledged. */
+    /**
+ * Waits until a node has applied every acknowledged write.
+ */
     void awaitReady(int node, Duration patience) throws IOException, InterruptedException {
         long end = System.nanoTime() + patience.toNanos();
-        String last = "not asked yet";
+        String last = "no request was sent";
         while (System.nanoTime() < end) {
             if (!process(node).isRunning()) {
                 throw new StuckException(
-                        "node "
-                                + node
-                                + " has ended by itself: "
-                                + process(node).awaitEnd(Duration.ZERO).orElse("it never ran"));
+                        "node " + node + " exited unexpectedly: " + process(node).awaitEnd(Duration.ZERO).orElse("it was never started"));
             }
             try (DoorClient client = new DoorClient(door(node), ASKING.multipliedBy(2))) {
                 last = client.ask("ready " + ASKING.toMillis()).getFirst();
@@ -224,7 +243,9 @@ final class ChaosCluster implements AutoCloseable {
                 "node " + node + " is not ready after " + patience + " (" + last + ")");
     }
 
-    /** Everything that a node has, by key, as it is. */
+    /**
+ * Returns all values in a node's local state, by key.
+ */
     Map<String, Stored> contents(int node) throws IOException {
         Map<String, Stored> found = new HashMap<>();
         try (DoorClient client = new DoorClient(door(node), READING)) {
@@ -275,7 +296,7 @@ final class ChaosCluster implements AutoCloseable {
     private static <V> V of(Map<Integer, V> map, int node) {
         V value = map.get(node);
         if (value == null) {
-            throw new IllegalArgumentException("there is nothing of this kind at node " + node);
+            throw new IllegalArgumentException("no such process or faulty disk for node " + node);
         }
         return value;
     }

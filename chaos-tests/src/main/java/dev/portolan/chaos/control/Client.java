@@ -17,9 +17,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * One client: asks a node it chose by chance, one thing after another, and notes what it was told.
- * What it was not told it notes as ambiguous; it never tries a write again. Its values are its own.
- * For one thread.
+ * A client that sends one operation at a time to a random node and records the outcome in the {@link Notes}. A write without a definite response is recorded as ambiguous and never retried. Every written value is unique. Not thread-safe.
  */
 final class Client implements AutoCloseable {
     static final int REGISTERS = 5;
@@ -27,7 +25,9 @@ final class Client implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    /** An answer, and the time between which it stands. */
+    /**
+ * A response with the start and end time of its call. The end is empty if there was no definite response.
+ */
     private record Answer(List<String> words, long invoked, OptionalLong returned) {
         boolean is(String word) {
             return words.getFirst().equals(word);
@@ -46,8 +46,9 @@ final class Client implements AutoCloseable {
     private int count;
 
     /**
-     * @param door of one node or another, by chance
-     */
+ * Creates a client that connects on first use.
+ * @param door picks the node for each new connection
+ */
     Client(
             String name,
             Function<RandomGenerator, Network.Address> door,
@@ -59,7 +60,6 @@ final class Client implements AutoCloseable {
         this.notes = notes;
     }
 
-    /** One thing or another. */
     void act() {
         switch (random.nextInt(10)) {
             case 0, 1, 2 -> createUnique();
@@ -71,7 +71,9 @@ final class Client implements AutoCloseable {
         }
     }
 
-    /** Lets a register or a list come to be, which others then change. */
+    /**
+ * Creates a register or list, and returns true if the key is now known to exist.
+ */
     boolean create(String key) {
         String value = key.startsWith("list") ? name + "." + count++ : fresh();
         Answer answer = ask("create " + key + " " + value);

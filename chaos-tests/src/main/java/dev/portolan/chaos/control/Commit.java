@@ -3,11 +3,15 @@ package dev.portolan.chaos.control;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** What is run here, for the results. */
+/**
+ * The git commit under test, which the results files record.
+ */
 public final class Commit {
     private Commit() {}
 
-    /** As git describes it. */
+    /**
+ * Returns the output of {@code git describe --always --dirty}, or {@code unknown} if git fails.
+ */
     public static String name() throws IOException, InterruptedException {
         Process git;
         try {

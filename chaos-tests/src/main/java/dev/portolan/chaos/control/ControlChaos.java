@@ -30,19 +30,16 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
 /**
- * {@code portolan chaos control}: rounds against the control store. Seed by seed, its kind of round
- * follows from the seed; each result is a line in a file, so that a long run can be taken in
- * slices.
+ * {@code portolan chaos control}: runs fault injection rounds against the control store. The seed selects each round's fault. Every result is appended to a file, so that a long run can be resumed.
  */
 @Command(
         name = "control",
         description =
-                "Rounds against three nodes of the control store; exit code 1 after an anomaly.")
+                "Inject faults into a three-node control cluster; exit code 1 after an anomaly.")
 public final class ControlChaos implements Callable<Integer> {
     /**
-     * What the rounds of one cycle are; ten cycles are what a release asks for: 40 power cuts, 40
-     * deposed leaders, 10 of every other kind.
-     */
+ * The faults that consecutive seeds cycle through. A release requires ten cycles: 40 power cuts, 40 deposed leaders, and 10 rounds of every other kind.
+ */
     private static final List<Kind> CYCLE =
             List.of(
                     Kind.POWER_CUT,
@@ -69,42 +66,42 @@ public final class ControlChaos implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Option(names = "--rounds", description = "Seeds from 1 to this (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", description = "Number of rounds, with seeds counted from 1 (default: ${DEFAULT-VALUE}).")
     private int rounds = CYCLE.size();
 
     @Option(
             names = "--parallel",
-            description = "Rounds at the same time (default: ${DEFAULT-VALUE}).")
+            description = "Number of rounds to run in parallel (default: ${DEFAULT-VALUE}).")
     private int parallel = 1;
 
     @Option(
             names = "--engine",
             converter = EngineName.class,
-            description = "What keeps the log: portolan or atomix (default: portolan).")
+            description = "The log engine: portolan or atomix (default: portolan).")
     private Engine engine = Engine.PORTOLAN;
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("control.tsv");
 
-    @Option(names = "--kind", description = "Only this kind: ${COMPLETION-CANDIDATES}.")
+    @Option(names = "--kind", description = "Inject only this kind of fault: ${COMPLETION-CANDIDATES}.")
     private @Nullable Kind kind;
 
-    @Option(names = "--seed", description = "Only this seed.")
+    @Option(names = "--seed", description = "Run only this seed.")
     private @Nullable Long seed;
 
     @Option(
             names = "--lie",
-            description = "Disks report syncs that they do not make: power cuts must be noticed.")
+            description = "Make fsync a no-op that reports success. Power cut rounds must then report anomalies.")
     private boolean lie;
 
     @Option(
             names = "--namespaces",
-            description = "Nodes in network namespaces, where cuts drop packets; needs root.")
+            description = "Run nodes in network namespaces, so that partitions drop packets; needs root.")
     private boolean namespaces;
 
-    @Option(names = "--source", description = "The source of the library that is preloaded.")
+    @Option(names = "--source", description = "The C source of the LD_PRELOAD library that injects disk faults.")
     private Path source = Path.of("chaos-tests", "src", "main", "c", "powercut.c");
 
-    @Option(names = "--keep", description = "Where logs and disks of rounds with anomalies stay.")
+    @Option(names = "--keep", description = "The directory that keeps the logs and data of rounds with anomalies.")
     private Path keep = Path.of("chaos-tests", "target", "chaos");
 
     private ControlChaos() {}
@@ -114,12 +111,12 @@ public final class ControlChaos implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         if (namespaces && !Namespaces.areHere()) {
             throw new ParameterException(
-                    spec.commandLine(), "--namespaces needs root and the command ip");
+                    spec.commandLine(), "--namespaces needs root and the ip command");
         }
         Files.createDirectories(keep);
         Optional<PreloadLibrary> library = PreloadLibrary.build(source, keep);
         if (library.isEmpty()) {
-            out.println("no gcc here: rounds that need disks with faults are left out");
+            out.println("skipping rounds with disk or clock faults: they need Linux and gcc");
         }
         ResultsFile file = new ResultsFile(run.results());
         Set<Long> done = run.resumes() ? file.seeds(engine) : Set.of();
@@ -182,7 +179,9 @@ public final class ControlChaos implements Callable<Integer> {
         return result;
     }
 
-    /** The lines of one round stay together. */
+    /**
+ * Prints a result. Synchronized so that the lines of parallel rounds do not interleave.
+ */
     private static synchronized void print(PrintWriter out, RoundResult result) {
         out.printf(
                 "%s seed=%d %s acknowledged=%d operations=%d seconds=%d%n",
@@ -199,7 +198,9 @@ public final class ControlChaos implements Callable<Integer> {
         out.flush();
     }
 
-    /** In small letters on the command line. */
+    /**
+ * Parses an engine name, ignoring case.
+ */
     private static final class EngineName implements ITypeConverter<Engine> {
         @Override
         public Engine convert(String value) {

@@ -13,24 +13,25 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/** {@code portolan chaos soak}: a {@link Soak}, whose outcome is added to a file as a line. */
+/**
+ * {@code portolan chaos soak}: runs a {@link Soak} and appends its outcome to the results file.
+ */
 @Command(
         name = "soak",
         description =
-                "Three nodes of the control store under a steady load; exit code 1 when what one of"
-                        + " them holds grows.")
+                "Run three control nodes under a steady load; exit code 1 if a node's resource usage grows.")
 public final class ControlSoak implements Callable<Integer> {
     private static final String HEADER = "outcome\tminutes\twritten\tfailed\tcommit\tdetails\n";
 
     @Spec private CommandSpec spec;
 
-    @Option(names = "--minutes", description = "How long (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--minutes", description = "Length of the run in minutes (default: ${DEFAULT-VALUE}).")
     private int minutes = 20;
 
-    @Option(names = "--results", description = "Where the result is added.")
+    @Option(names = "--results", description = "The file to which the result is appended.")
     private Path results = Path.of("chaos-tests", "results", "soak.tsv");
 
-    @Option(names = "--keep", description = "Where logs and disks stay if something grows.")
+    @Option(names = "--keep", description = "The directory that keeps logs and data after a failure.")
     private Path keep = Path.of("chaos-tests", "target", "chaos");
 
     private ControlSoak() {}
@@ -49,7 +50,7 @@ public final class ControlSoak implements Callable<Integer> {
             Folders.delete(folder);
         }
         outcome.complaints().forEach(complaint -> print(out, "  ! " + complaint));
-        print(out, isFine ? "flat" : "not flat");
+        print(out, isFine ? "resource usage is stable" : "resource usage is not stable");
         return isFine ? 0 : 1;
     }
 

@@ -6,8 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Asks a leader that the others have replaced, and that may not know it, for what they have
- * overwritten since. It may refuse or tell the new value; the old one is a stale read.
+ * A fault that provokes stale reads. The leader is paused or partitioned, its successor overwrites a key, and the key is then read from the old leader, which may not know that it was deposed. The old leader may reject the read or return the new value; the old value is an anomaly.
  */
 final class DeposedLeader {
     private static final int READS = 8;
@@ -57,7 +56,9 @@ final class DeposedLeader {
         return stale;
     }
 
-    /** The value, or why there is none. */
+    /**
+ * Returns the key's value on a node, or the error if the read fails.
+ */
     private String value(int node) {
         try (DoorClient client = new DoorClient(cluster.door(node), ASKING)) {
             return client.ask("read " + KEY).getLast();
@@ -76,6 +77,6 @@ final class DeposedLeader {
             }
             Thread.sleep(100);
         }
-        throw new StuckException("node " + node + " does not do this: " + request);
+        throw new StuckException("node " + node + " keeps failing the request: " + request);
     }
 }

@@ -11,15 +11,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A connection to a node's door. For one thread; useless after an error. */
+/**
+ * A connection to a test node's {@code LineProtocolServer}. Not thread-safe, and unusable after an error.
+ */
 final class DoorClient implements AutoCloseable {
     private final Socket socket = new Socket();
     private final BufferedReader in;
     private final OutputStream out;
 
     /**
-     * @param patience with the connection, and with each answer
-     */
+ * Connects to a node.
+ * @param patience the timeout for connecting and for each response
+ */
     DoorClient(Network.Address door, Duration patience) throws IOException {
         try {
             socket.connect(
@@ -36,13 +39,17 @@ final class DoorClient implements AutoCloseable {
         }
     }
 
-    /** The words of the answer. */
+    /**
+ * Sends a request and returns the words of the one-line response.
+ */
     List<String> ask(String request) throws IOException {
         send(request);
         return List.of(line().split(" "));
     }
 
-    /** All lines of an answer that ends with {@code end}. */
+    /**
+ * Sends a request and returns the response lines before the terminator {@code end}.
+ */
     List<String> askForLines(String request) throws IOException {
         send(request);
         List<String> lines = new ArrayList<>();

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whether something that was measured at regular times stays as it is. Its trend is the median of
- * the slopes between all pairs of values (Theil and Sen), which single peaks do not move.
- *
- * @param growth that the trend may make from the first value to the last
- * @param most that any value may be
+ * Limits on a series of evenly spaced samples, used to detect leaks. The trend is the Theil-Sen estimator, the median of the slopes between all pairs of samples, which is robust against single spikes.
+ * @param growth the largest allowed rise of the trend from the first sample to the last
+ * @param most the largest allowed sample
  */
 record Flatness(double growth, double most) {
-    /** What is wrong in words, a sentence each; empty for a flat line. */
+    /**
+ * Returns a message for each limit that the samples exceed.
+ */
     List<String> complaints(List<Double> values) {
         List<String> complaints = new ArrayList<>();
         double grown = trend(values) * (values.size() - 1);
@@ -25,7 +25,9 @@ record Flatness(double growth, double most) {
         return complaints;
     }
 
-    /** From one value to the next. */
+    /**
+ * Returns the estimated growth per sample.
+ */
     static double trend(List<Double> values) {
         List<Double> slopes = new ArrayList<>();
         for (int i = 0; i < values.size(); i++) {

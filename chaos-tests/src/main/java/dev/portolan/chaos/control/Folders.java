@@ -7,7 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Folders that are to be gone, or to be empty. */
+/**
+ * Recursive deletion and listing of directories.
+ */
 public final class Folders {
     private Folders() {}
 
@@ -18,7 +20,9 @@ public final class Folders {
         }
     }
 
-    /** The files below a folder. */
+    /**
+ * Returns the sorted relative paths of all regular files under a directory.
+ */
     static List<String> names(Path folder) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(Files::isRegularFile)
@@ -28,6 +32,9 @@ public final class Folders {
         }
     }
 
+/**
+ * Deletes a directory's contents but keeps the directory.
+ */
     static void clear(Path folder) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -4,21 +4,20 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What a node holds at one moment.
- *
- * @param memory bytes in use after a collection
- * @param disk bytes of its files
+ * The resource usage of one node at one moment.
+ * @param memory the memory in use after a garbage collection
+ * @param disk the total size of the node's files
  */
 record Holding(long memory, long threads, long files, long disk) {
     private static final long MEBIBYTE = 1024 * 1024;
 
-    /** What must not grow. */
+    /**
+ * A resource whose usage must stay within a limit during a soak test.
+ */
     record Measure(String unit, ToDoubleFunction<Holding> of, Flatness flatness) {
         /**
-         * What is on disk rises and falls by what is written between two snapshots, 64 MiB. There
-         * are at most the entries since the last but one, the files at both ends, and three
-         * snapshots.
-         */
+ * All checked resources. Disk usage oscillates by the 64 MiB that are written between two snapshots. At its peak it covers the entries since the second-newest snapshot, the segments at both ends, and three snapshots.
+ */
         static final List<Measure> ALL =
                 List.of(
                         new Measure(

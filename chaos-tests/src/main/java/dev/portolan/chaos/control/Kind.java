@@ -2,41 +2,77 @@ package dev.portolan.chaos.control;
 
 import dev.portolan.control.Engine;
 
-/** What happens to the cluster in a round. */
+/**
+ * The fault that a round injects. The constant names appear in the results files and in {@code --kind}.
+ */
 public enum Kind {
-    /** kill -9 of all nodes, and every disk forgets what was not synced. */
+    /**
+ * Kills all nodes with {@code kill -9} and discards unsynced data on every disk.
+ */
     POWER_CUT(true),
-    /** As above; the one that led comes back last, so that the others must have everything. */
+    /**
+ * A power cut after which the old leader restarts last, so the others must have every acknowledged write.
+ */
     POWER_CUT_LEADER_LAST(true),
-    /** kill -9 of one node, often the leader. */
+    /**
+ * Kills one node, usually the leader, with {@code kill -9}.
+ */
     KILL(false),
-    /** kill -9 of all nodes; disks remember. */
+    /**
+ * Kills all nodes with {@code kill -9}. Unsynced data survives.
+ */
     KILL_ALL(false),
-    /** SIGSTOP of one node, often the leader, for longer than an election takes. */
+    /**
+ * Pauses one node, usually the leader, with SIGSTOP for longer than an election takes.
+ */
     PAUSE(false),
-    /** Bytes of some directions between nodes are held back. */
+    /**
+ * Blocks traffic between some nodes, in one or both directions.
+ */
     PARTITION(false),
-    /** A follower comes back with an empty disk, is turned away, and then replaced. */
+    /**
+ * Restarts a follower with an empty disk. The cluster must reject it, and it is then replaced.
+ */
     WIPE(false),
-    /** A follower misses so many writes that it needs a snapshot. */
+    /**
+ * Keeps a follower down until it needs a snapshot to catch up.
+ */
     LAG(false),
-    /** One node after the other is killed and comes back. */
+    /**
+ * Kills and restarts each node in turn.
+ */
     ROLLING_RESTART(false),
-    /** Every fsync of one node, often the leader, takes long. */
+    /**
+ * Delays every fsync on one node, usually the leader.
+ */
     SLOW_DISK(true),
-    /** The disk of one node takes no more bytes: it has to stop, and comes back later. */
+    /**
+ * Fails all writes on one node with ENOSPC. The node must halt, and is restarted later.
+ */
     FULL_DISK(true),
-    /** fsync of one node fails, and what it was to write is lost: it has to stop as well. */
+    /**
+ * Fails fsync on one node and loses the affected data. The node must halt.
+ */
     SYNC_ERROR(true),
-    /** Some bits of a follower's files are not what they were, after a restart. */
+    /**
+ * Flips bits in a follower's files and restarts it.
+ */
     BIT_FLIP(false),
-    /** The wall clocks of the nodes jump, each its own way. */
+    /**
+ * Shifts the wall clocks of random nodes by different offsets.
+ */
     CLOCK_JUMP(true),
-    /** Nodes are added, removed, replaced and told to lead, and killed meanwhile. */
+    /**
+ * Adds, removes and replaces nodes and transfers leadership, with kills in between.
+ */
     MEMBERSHIP(false),
-    /** A leader that is cut off from the others is asked for what they have overwritten. */
+    /**
+ * Partitions the leader, then reads a key from it that its successor has overwritten.
+ */
     DEPOSED_BY_PARTITION(false),
-    /** The same of one that was stopped meanwhile. */
+    /**
+ * Pauses and resumes the leader, then reads a key from it that its successor has overwritten.
+ */
     DEPOSED_BY_PAUSE(false);
 
     private final boolean needsDisks;
@@ -45,12 +81,16 @@ public enum Kind {
         this.needsDisks = needsDisks;
     }
 
-    /** Whether an engine can do what it takes: the nodes of a log on Atomix do not change. */
+    /**
+ * Returns true if the fault can run on an engine. The Atomix engine has no membership changes.
+ */
     public boolean isFor(Engine engine) {
         return this != MEMBERSHIP || engine == Engine.PORTOLAN;
     }
 
-    /** Whether it takes disks with faults, and so a C compiler. */
+    /**
+ * Returns true if the fault needs the LD_PRELOAD library, and therefore a C compiler.
+ */
     public boolean needsDisks() {
         return needsDisks;
     }

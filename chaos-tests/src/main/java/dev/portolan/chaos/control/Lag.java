@@ -9,17 +9,20 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A follower is down while the others write so much that they drop what it needs next from their
- * logs: it has to take a snapshot from them.
+ * A fault that keeps a follower down until its peers have compacted the entries that it needs next, so that it must catch up from a snapshot.
  */
 final class Lag {
-    /** Two snapshots must cover what is dropped, and so much is kept behind the second one. */
+    /**
+ * The write volumes that force compaction. Entries are dropped only once two snapshots cover them and they are older than the tail that the log retains.
+ */
     private static final long BEFORE_FIRST = 20L << 20;
 
     private static final long BEFORE_SECOND = 36L << 20;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-    /** The other library looks every ten seconds whether there is something to drop. */
+    /**
+ * Atomix checks only every ten seconds whether it can compact its log.
+ */
     private static final Duration ATOMIX_COMPACTS = Duration.ofSeconds(8);
 
     private static final String FIRST = "1.log";
@@ -63,7 +66,9 @@ final class Lag {
         }
     }
 
-    /** Until the first file of a node's log is gone. */
+    /**
+ * Requests compaction until the node has deleted its first log segment.
+ */
     private void awaitShorterLog(int node) throws IOException, InterruptedException {
         if (cluster.engine() == Engine.ATOMIX) {
             compact(node);
@@ -74,14 +79,16 @@ final class Lag {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (Files.exists(first)) {
             if (System.nanoTime() > end) {
-                throw new StuckException("node " + node + " drops nothing from its log");
+                throw new StuckException("node " + node + " did not compact its log");
             }
             compact(node);
             Thread.sleep(200);
         }
     }
 
-    /** Each names its last entry. */
+    /**
+ * Returns the node's snapshot file names, each of which identifies the last included entry.
+ */
     private List<String> snapshots(int node) throws IOException {
         Path folder = cluster.directory(node).resolve("snapshots");
         return Files.exists(folder) ? Folders.names(folder) : List.of();

@@ -19,16 +19,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The network between the nodes: each node reaches each other one at a port of ours, from which
- * bytes are carried to the real one. A cut of one direction holds its bytes (and the end of a
- * connection) back until it is healed, as TCP does over a network that drops packets; connections
- * that are made meanwhile hang.
+ * A {@link Network} of TCP proxies on loopback, one for each ordered pair of nodes. A blocked direction holds back its bytes and connection closes until it is healed, as TCP does on a network that drops packets. Connections that are opened in the meantime hang.
  */
 final class Links implements Network {
     private static final int CONNECT_MILLIS = 1_000;
     private static final String LOOPBACK = "127.0.0.1";
 
-    /** Bytes from one node to another. */
+    /**
+ * One direction of traffic between two nodes.
+ */
     private record Direction(int from, int to) {}
 
     private final Map<Integer, Integer> ports = new HashMap<>();
@@ -134,7 +133,7 @@ final class Links implements Network {
             replies.join();
             open.remove(far);
         } catch (IOException e) {
-            // The node is down, or one end has gone: the other end sees the connection end.
+            // The target is down or one side has closed. The other side sees its connection close.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -160,7 +159,9 @@ final class Links implements Network {
         }
     }
 
-    /** A connection that was reset is reset for the other end too, when that can be known there. */
+    /**
+ * Closes both sides of a reset connection as soon as the direction is not blocked.
+ */
     private void end(Socket from, Socket to, Direction direction) {
         try {
             awaitOpen(List.of(direction));
@@ -183,7 +184,7 @@ final class Links implements Network {
     private static <K, V> V of(Map<K, V> map, K key) {
         V value = map.get(key);
         if (value == null) {
-            throw new IllegalArgumentException("there is no " + key);
+            throw new IllegalArgumentException("unknown node or direction: " + key);
         }
         return value;
     }

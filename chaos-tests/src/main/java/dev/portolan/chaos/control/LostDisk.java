@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A follower loses its disk and is started as if nothing had happened. It must be turned away, and
- * must not make a majority with the one node that is left beside it; then it is replaced.
+ * A fault that wipes a follower's disk and restarts it with its old configuration while the other follower is down. The wiped node must be rejected and must not form a quorum with the leader. The node is then replaced.
  */
 final class LostDisk {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -46,19 +45,19 @@ final class LostDisk {
                 .ifPresentOrElse(
                         why ->
                                 events.add(
-                                        "node %d: killed and wiped, turned away: %s"
+                                        "node %d: killed and wiped, then rejected: %s"
                                                 .formatted(node, why)),
-                        () -> anomalies.add("node " + node + " goes on with an empty disk"));
+                        () -> anomalies.add("node " + node + " keeps running with an empty disk"));
         int counted = workload.acknowledgedSince(alone);
         if (counted > 0) {
             anomalies.add(
-                    "%d writes were acknowledged with the disk of node %d alone"
+                    "%d writes were acknowledged while node %d was the only running node with an intact disk"
                             .formatted(counted, leader));
         }
         cluster.start(other);
         workload.awaitMore(50, PATIENCE);
         new Operator(cluster, random).replace(node);
-        events.add("node " + node + " was removed and added anew");
+        events.add("node " + node + " was removed and added again");
         return anomalies;
     }
 }

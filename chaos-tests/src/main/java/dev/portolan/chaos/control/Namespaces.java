@@ -13,11 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A network namespace for each node, a pair of virtual cables between each two, and one from each
- * to us. A cut sends the packets of one direction to a hardware address that nobody has: they are
- * dropped without a word, as on a broken network. A node has one address, whatever cable leads to
- * it. Needs Linux, root and {@code ip}. The namespaces are removed at the end, and by a shutdown
- * hook.
+ * A {@link Network} with a Linux network namespace for each node. A veth pair connects every two nodes, and each node with the test. A blocked direction sends its packets to an unused MAC address, so they are dropped silently. A node has the same Raft address on all its links.
+ * 
+ * <p>Needs root and {@code ip}. The namespaces are removed on close or by a shutdown hook.
  */
 final class Namespaces implements Network {
     private static final Logger LOG = LoggerFactory.getLogger(Namespaces.class);
@@ -26,7 +24,9 @@ final class Namespaces implements Network {
     private static final int SECONDS = 10;
     private static final String NOBODY = "02:00:00:00:00:fe";
 
-    /** Rounds that run at the same time have addresses of their own. */
+    /**
+ * The number of /16 ranges to rotate through, so that parallel rounds have distinct addresses.
+ */
     private static final int SPACES = 40;
 
     private static final AtomicInteger NEXT = new AtomicInteger();
@@ -39,7 +39,9 @@ final class Namespaces implements Network {
 
     private Namespaces() {}
 
-    /** Whether this process may make namespaces here. */
+    /**
+ * Returns true if this process can create network namespaces.
+ */
     static boolean areHere() throws InterruptedException {
         String probe = "ptl-probe" + ProcessHandle.current().pid();
         try {
@@ -169,7 +171,7 @@ final class Namespaces implements Network {
         try {
             remove();
         } catch (IOException e) {
-            LOG.warn("network=namespaces left=\"{}\"", name, e);
+            LOG.warn("network=namespaces cleanup=failed prefix=\"{}\"", name, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -179,7 +181,9 @@ final class Namespaces implements Network {
         return name + "-" + node;
     }
 
-    /** Of a node on its cable to another one. */
+    /**
+ * Returns a node's IP address on its veth link to another node.
+ */
     private String address(int node, int other) {
         return "10.%d.%d%d.%d".formatted(space, Math.min(node, other), Math.max(node, other), node);
     }

@@ -4,29 +4,42 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * What is between the nodes, and between us and each of them. Nodes are numbered from 1. A cut lets
- * nobody know: what is sent is not answered, and connections hang.
+ * The network between the nodes, and between the test and each node. Nodes are numbered from 1. Partitions are silent: the sender gets no error, and connections hang.
  */
 interface Network extends AutoCloseable {
-    /** Where something listens. */
+    /**
+ * A host and TCP port.
+ */
     record Address(String host, int port) {}
 
-    /** Where a node listens for the others, and as the cluster knows it. */
+    /**
+ * Returns the address on which a node listens for Raft, which is also its address in the membership.
+ */
     Address own(int node);
 
-    /** Where a node reaches another one: not always where the cluster knows it. */
+    /**
+ * Returns the address that one node dials to reach another, which may be a proxy's.
+ */
     Address peer(int from, int to);
 
-    /** Where a node's door is to be, and clients find it; never cut. */
+    /**
+ * Returns the address on which a node serves test clients. Client traffic is never blocked.
+ */
     Address door(int node);
 
-    /** What a command line begins with, for a process that is to be in a node's place. */
+    /**
+ * Returns the command line prefix that runs a process in a node's network.
+ */
     List<String> launcher(int node);
 
-    /** Lets nothing through from one node to another; the other direction is not touched. */
+    /**
+ * Blocks all traffic from one node to another. The reverse direction is unaffected.
+ */
     void cut(int from, int to) throws IOException, InterruptedException;
 
-    /** Ends every cut. */
+    /**
+ * Unblocks all directions.
+ */
     void heal() throws IOException, InterruptedException;
 
     @Override

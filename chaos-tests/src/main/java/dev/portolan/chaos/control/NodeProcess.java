@@ -17,8 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * One {@link ControlProcess}, started, killed, stopped and continued. It ends with this process:
- * when its standard input ends, and by a shutdown hook even while it is stopped. For one thread.
+ * A handle that starts, kills, pauses and resumes one {@link ControlProcess}. The child ends with this JVM: it exits when its standard input closes, and a shutdown hook kills it even while it is paused. Not thread-safe.
  */
 final class NodeProcess implements AutoCloseable {
     private static final int DYING_SECONDS = 10;
@@ -35,7 +34,9 @@ final class NodeProcess implements AutoCloseable {
                     "--enable-native-access=ALL-UNNAMED",
                     "-Dportolan.log.level=INFO");
 
-    /** How a process says why it ends; see {@link ControlProcess}. */
+    /**
+ * The log line in which a {@link ControlProcess} reports why it exits.
+ */
     private static final Pattern LAST_WORDS =
             Pattern.compile("node=(?:halted|refused) cause=\"(.*)\"");
 
@@ -47,9 +48,10 @@ final class NodeProcess implements AutoCloseable {
     private long printedBefore;
 
     /**
-     * @param launcher begins the command line
-     * @param log where what it prints is appended
-     */
+ * Creates a handle without starting the process.
+ * @param launcher prepended to the {@code java} command
+ * @param log the file to which the process's output is appended
+ */
     NodeProcess(List<String> launcher, Map<String, String> environment, Path log) {
         this.launcher = List.copyOf(launcher);
         this.environment = Map.copyOf(environment);
@@ -58,11 +60,11 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /**
-     * @param arguments of {@link ControlProcess}
-     */
+ * Starts the process with the arguments that {@link ControlProcess} documents.
+ */
     void start(List<String> arguments) throws IOException {
         if (isRunning()) {
-            throw new IllegalStateException("it runs already: " + arguments);
+            throw new IllegalStateException("the node is already running: " + arguments);
         }
         List<String> command = new ArrayList<>(launcher);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -90,11 +92,10 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /**
-     * Waits until the process has ended by itself.
-     *
-     * @return why, in its own words, without the path of our folder; empty when it still runs
-     * @throws StuckException when it has ended without a word
-     */
+ * Waits for the process to exit by itself.
+ * @return the cause that it logged, with paths relative to the round's directory; empty if it is still running
+ * @throws StuckException if it exited without logging a cause
+ */
     Optional<String> awaitEnd(Duration patience) throws IOException, InterruptedException {
         Process started = process;
         if (started == null || !started.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -115,24 +116,25 @@ final class NodeProcess implements AutoCloseable {
                         .findFirst()
                         .orElseThrow(() ->
                                 new StuckException(
-                                        log.getFileName()
-                                                + " does not say why the process has ended with"
-                                                + " status "
-                                                + started.exitValue())));
+                                        log.getFileName() + " does not say why the process exited with status " + started.exitValue())));
     }
 
-    /** As {@code kill -9} does; returns after it is dead. */
+    /**
+ * Sends SIGKILL and waits for the process to exit.
+ */
     void kill() throws IOException, InterruptedException {
         if (process == null) {
             return;
         }
         process.destroyForcibly();
         if (!process.waitFor(DYING_SECONDS, TimeUnit.SECONDS)) {
-            throw new IOException("process " + process.pid() + " survives kill -9");
+            throw new IOException("process " + process.pid() + " is still running after kill -9");
         }
     }
 
-    /** It does nothing from now on, and does not know. */
+    /**
+ * Pauses the process with SIGSTOP.
+ */
     void stop() throws IOException, InterruptedException {
         signal("-STOP");
     }
@@ -153,7 +155,7 @@ final class NodeProcess implements AutoCloseable {
         }
         Process kill = new ProcessBuilder("kill", name, Long.toString(process.pid())).start();
         if (!kill.waitFor(DYING_SECONDS, TimeUnit.SECONDS)) {
-            throw new IOException("kill " + name + " does not end");
+            throw new IOException("kill " + name + " timed out");
         }
     }
 

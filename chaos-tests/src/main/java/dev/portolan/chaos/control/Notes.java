@@ -12,9 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 
-/** What all clients of one round were told. Safe for use by many threads. */
+/**
+ * The operations and outcomes that all clients of one round observed. Thread-safe.
+ */
 final class Notes {
-    /** A write that was acknowledged. */
+    /**
+ * An acknowledged write, with the start and end of its call by {@link System#nanoTime}.
+ */
     record Acknowledged(String key, String value, long revision, long invoked, long returned) {}
 
     private final Map<String, ConcurrentLinkedQueue<Operation<Register.Action>>> registers =

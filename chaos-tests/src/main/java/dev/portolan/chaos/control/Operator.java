@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Changes who belongs to the cluster as its operator would: asks one node or another, and again
- * until it is done. For one thread.
+ * Changes the cluster's membership as a human operator would: sends each request to a random node and retries until it succeeds. Not thread-safe.
  */
 final class Operator {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -23,7 +22,9 @@ final class Operator {
         this.random = random;
     }
 
-    /** Starts a node that is new, and adds it; returns when it votes. */
+    /**
+ * Starts a node with an empty disk, adds it, and waits until it is a voter.
+ */
     void add(int node) throws IOException, InterruptedException {
         cluster.prepareToJoin(node);
         cluster.start(node);
@@ -33,16 +34,17 @@ final class Operator {
         awaitVoter(node);
     }
 
-    /** Returns when it is out; its process may still run. */
+    /**
+ * Removes a node from the membership. Its process may still be running afterwards.
+ */
     void remove(int node) throws InterruptedException {
         cluster.belongs(node, false);
         carryOut("remove " + name(node), node, "UNKNOWN");
     }
 
     /**
-     * Has a node that lost its disk, or must not use it, begin anew. On {@link Engine#ATOMIX},
-     * where the nodes cannot change, it just comes back with an empty disk.
-     */
+ * Replaces a node whose disk is lost or corrupt, by removing it and adding it again. {@link Engine#ATOMIX} has no membership changes, so there the node only restarts with an empty disk.
+ */
     void replace(int node) throws IOException, InterruptedException {
         cluster.process(node).kill();
         if (cluster.engine() == Engine.ATOMIX) {
@@ -59,13 +61,14 @@ final class Operator {
     }
 
     /**
-     * @param about is not asked, since it may be gone
-     * @param doneAlready why it is refused after it was done and the answer lost
-     */
+ * Retries a membership request until it succeeds.
+ * @param about the node that the request concerns; never contacted, since it may be down
+ * @param doneAlready the rejection reason that means success if an earlier response was lost
+ */
     private void carryOut(String request, int about, String doneAlready)
             throws InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
-        String last = "nobody was asked";
+        String last = "no request was sent";
         boolean inDoubt = false;
         while (System.nanoTime() < end) {
             List<Integer> others = cluster.nodes().stream().filter(one -> one != about).toList();
@@ -84,7 +87,7 @@ final class Operator {
             }
             Thread.sleep(100);
         }
-        throw new StuckException(request + " is not done after " + PATIENCE + ": " + last);
+        throw new StuckException(request + " did not succeed within " + PATIENCE + ": " + last);
     }
 
     private void awaitVoter(int node) throws InterruptedException {
@@ -104,7 +107,7 @@ final class Operator {
             Thread.sleep(100);
         }
         throw new StuckException(
-                name(node) + " does not vote after " + PATIENCE + ", but: " + last);
+                name(node) + " is not a voter after " + PATIENCE + "; last response: " + last);
     }
 
     private static String name(int node) {

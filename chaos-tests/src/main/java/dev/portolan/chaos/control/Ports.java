@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports on loopback for nodes that come and go. They are none of those that systems give to whoever
- * connects or asks for any: while its node is down, nobody else must take one by chance.
+ * Allocates loopback ports for nodes that restart. The ports lie below the ephemeral range, so the kernel does not assign one to another socket while its node is down.
  */
 public final class Ports {
     private static final int FIRST = 10_000;
     private static final int COUNT = 20_000;
 
-    /** Rounds that run at the same time have their own; so have, most likely, other processes. */
+    /**
+ * The next offset to probe. Parallel rounds share the counter, and it starts at a value derived from the PID, which makes a clash with another process unlikely.
+ */
     private static final AtomicInteger NEXT =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 211 % COUNT));
 
@@ -25,7 +26,7 @@ public final class Ports {
         List<Integer> ports = new ArrayList<>();
         for (int tries = 0; ports.size() < count; tries++) {
             if (tries == COUNT) {
-                throw new IOException("no free ports from " + FIRST + " on");
+                throw new IOException("not enough free ports in the range starting at " + FIRST);
             }
             int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), COUNT);
             if (isFree(port)) {

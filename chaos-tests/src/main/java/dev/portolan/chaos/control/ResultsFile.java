@@ -10,12 +10,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A table of rounds, a line each, to which later runs add. Safe for use by many threads. */
+/**
+ * A TSV file with one row per round, to which later runs append. Thread-safe.
+ */
 final class ResultsFile {
     private static final String HEADER =
             "kind\tseed\toutcome\tacknowledged\toperations\tseconds\tcommit\tdetails\tengine";
 
-    /** Lines of the time when there was one engine only do not name it. */
+    /**
+ * The index of the engine column. Older rows lack the column; they ran on Atomix.
+ */
     private static final int ENGINE = 8;
 
     private final Path file;
@@ -24,7 +28,9 @@ final class ResultsFile {
         this.file = file;
     }
 
-    /** The seeds of the rounds on an engine that are in it. */
+    /**
+ * Returns the seeds of all recorded rounds on an engine, whether they passed or not.
+ */
     synchronized Set<Long> seeds(Engine engine) throws IOException {
         Set<Long> seeds = new HashSet<>();
         if (Files.exists(file)) {
@@ -61,7 +67,9 @@ final class ResultsFile {
                 StandardOpenOption.APPEND);
     }
 
-    /** An older file gets the names of newer columns. */
+    /**
+ * Creates the file with its header, or updates the header of an older file.
+ */
     private void writeHeader() throws IOException {
         if (file.getParent() != null) {
             Files.createDirectories(file.getParent());

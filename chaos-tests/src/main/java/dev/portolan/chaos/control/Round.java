@@ -16,9 +16,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
 /**
- * One round: a fresh cluster, clients at work, something goes wrong, everything is mended, and then
- * what the clients were told is held against what the nodes have. The seed decides what is done;
- * when exactly it strikes is up to the machine.
+ * One fault injection round. Starts a fresh cluster and a client workload, injects one fault, recovers the cluster, and verifies the nodes' state against the clients' history. The seed determines the actions, but not their exact timing.
  */
 public final class Round {
     private static final Duration READY = Duration.ofMinutes(2);
@@ -38,9 +36,10 @@ public final class Round {
     private boolean namespaces;
 
     /**
-     * @param folder empty; logs and disks stay in it
-     * @param library empty where it cannot be built; not every kind needs it
-     */
+ * Creates a round.
+ * @param folder an empty directory, in which logs and node data remain afterwards
+ * @param library the fault injection library; may be empty for kinds that do not need it
+ */
     public Round(Kind kind, long seed, Path folder, Optional<PreloadLibrary> library) {
         if (kind.needsDisks() && library.isEmpty()) {
             throw new IllegalArgumentException(kind + " needs a C compiler");
@@ -51,30 +50,33 @@ public final class Round {
         this.library = library;
     }
 
-    /** Runs the nodes on another log than the usual one. */
+    /**
+ * Selects a log engine other than the default.
+ */
     public Round on(Engine other) {
         engine = other;
         return this;
     }
 
     /**
-     * Lets the disks report syncs that they do not make, as if the nodes forgot them: a power cut
-     * must then be noticed.
-     */
+ * Makes fsync a no-op that reports success, as if the nodes never called it. A power cut must then cause anomalies, which shows that the checks work.
+ */
     public Round withLyingDisks() {
         lying = true;
         return this;
     }
 
     /**
-     * Puts every node into a network namespace; needs root. Otherwise bytes are held back by us.
-     */
+ * Connects the nodes through network namespaces instead of TCP proxies. Needs root.
+ */
     public Round inNamespaces() {
         namespaces = true;
         return this;
     }
 
-    /** Runs it; bounded in time. For one use. */
+    /**
+ * Runs the round. Every wait has a timeout. Call at most once.
+ */
     public RoundResult run() throws IOException, InterruptedException {
         long begin = System.nanoTime();
         SplittableRandom random = new SplittableRandom(seed);
@@ -103,7 +105,7 @@ public final class Round {
                 anomalies.add("stuck: " + e.getMessage());
                 workload.end();
             } catch (IOException e) {
-                anomalies.add("the round broke off: " + e);
+                anomalies.add("the round was aborted: " + e);
                 workload.end();
             }
         }
@@ -133,7 +135,7 @@ public final class Round {
         try {
             awaitAllReady(cluster);
         } catch (StuckException e) {
-            anomalies.add("stuck until the next restart: " + e.getMessage());
+            anomalies.add("stuck after recovery, restarting all nodes: " + e.getMessage());
             cluster.killAll();
             cluster.startAll();
             awaitAllReady(cluster);
@@ -148,8 +150,8 @@ public final class Round {
     }
 
     /**
-     * Writes whose answers were lost may still be on their way: waits until all nodes are equal.
-     */
+ * Waits until all nodes have the same state, and returns each node's contents. Writes whose responses were lost may still be in flight at first.
+ */
     private Map<Integer, Map<String, ChaosCluster.Stored>> agreedContents(ChaosCluster cluster)
             throws IOException, InterruptedException {
         long end = System.nanoTime() + PROGRESS.toNanos();
@@ -168,10 +170,12 @@ public final class Round {
         return contents;
     }
 
-    /** Revision and checksum of the nodes, each once. */
+    /**
+ * Returns the distinct pairs of revision and checksum that the nodes report.
+ */
     private static Set<String> states(ChaosCluster cluster) {
         return cluster.nodes().stream()
-                .map(node -> cluster.status(node).orElse("no answer from " + node))
+                .map(node -> cluster.status(node).orElse("no response from node " + node))
                 .collect(Collectors.toSet());
     }
 }

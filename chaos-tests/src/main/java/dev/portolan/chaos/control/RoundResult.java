@@ -6,12 +6,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What came out of one round.
- *
- * @param acknowledged writes
- * @param operations in the histories that were checked
- * @param events what was done, in order, for people
- * @param anomalies what must not be; empty when all is well
+ * The result of one {@link Round}.
+ * @param operations the number of operations in the checked histories
+ * @param events human-readable descriptions of the round's actions, in order
+ * @param anomalies the violations found; empty if the round passed
  */
 public record RoundResult(
         Engine engine,

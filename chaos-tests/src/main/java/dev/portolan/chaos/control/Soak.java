@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Three nodes under a steady load for a long time. What each of them holds is measured all along;
- * after a quarter of the time it must not grow any more.
+ * A soak test that runs three nodes under a steady load and samples their resource usage. After a warm-up of a quarter of the run, usage must stop growing.
  */
 final class Soak {
     private static final Duration EVERY = Duration.ofSeconds(15);
@@ -32,10 +31,11 @@ final class Soak {
     private final Map<Integer, List<Holding>> held = new TreeMap<>();
 
     /**
-     * @param written writes that were acknowledged
-     * @param last what each node held in the end
-     * @param complaints empty when all is well
-     */
+ * The result of a soak test.
+ * @param written the number of acknowledged writes
+ * @param last each node's last sample, as text
+ * @param complaints empty if the test passed
+ */
     record Outcome(long written, long failed, String last, List<String> complaints) {
         Outcome {
             complaints = List.copyOf(complaints);
@@ -43,9 +43,10 @@ final class Soak {
     }
 
     /**
-     * @param folder empty; logs and disks stay in it
-     * @param everyMinute is told how it goes
-     */
+ * Creates a soak test.
+ * @param folder an empty directory, in which logs and node data remain afterwards
+ * @param everyMinute receives a progress line once a minute
+ */
     Soak(Path folder, Duration length, Consumer<String> everyMinute) {
         this.folder = folder;
         this.length = length;
@@ -109,12 +110,14 @@ final class Soak {
         return complaints;
     }
 
-    /** So little may have been written that nothing had to be dropped; that proves nothing. */
+    /**
+ * Reports each node that still has its first log segment. A run that never triggers compaction does not show that disk usage is bounded.
+ */
     private static List<String> logsThatKeepTheirBeginning(ChaosCluster cluster) {
         return cluster.nodes().stream()
                 .filter(node ->
                         Files.exists(cluster.directory(node).resolve("journal").resolve("1.log")))
-                .map(node -> "node " + node + " has dropped nothing from its log")
+                .map(node -> "node " + node + " never compacted its log")
                 .toList();
     }
 
@@ -130,7 +133,7 @@ final class Soak {
             try {
                 bytes += Files.size(folder.resolve(name));
             } catch (NoSuchFileException e) {
-                // It has gone since it was listed, and takes no room.
+                // The file was deleted after it was listed, so it uses no space.
             }
         }
         return bytes;

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Some writers who change the same keys over and over, at a pace that does not grow. */
+/**
+ * The load of a soak test: writers that overwrite a fixed set of keys at a constant rate.
+ */
 final class SteadyLoad {
     private static final int WRITERS = 8;
     private static final int KEYS_EACH = 50;
@@ -32,12 +34,16 @@ final class SteadyLoad {
         }
     }
 
-    /** Writes that were acknowledged. */
+    /**
+ * Returns the number of acknowledged writes.
+ */
     long written() {
         return written.get();
     }
 
-    /** Writes that were not. */
+    /**
+ * Returns the number of writes that were not acknowledged.
+ */
     long failed() {
         return failed.get();
     }
@@ -46,7 +52,7 @@ final class SteadyLoad {
         ended = true;
         for (Thread thread : threads) {
             if (!thread.join(ENDING)) {
-                throw new IllegalStateException("a writer does not end");
+                throw new IllegalStateException("a writer did not stop in time");
             }
         }
     }

@@ -14,14 +14,15 @@ import java.util.Random;
 import java.util.SplittableRandom;
 
 /**
- * Lets one thing go wrong, by chance in its details, while clients are at work. It leaves the
- * cluster as it then is: somebody else mends it. For one use.
+ * Injects one fault, with random details, while the clients are running. The cluster may still be broken afterwards; {@link Round} recovers it. Use each instance once.
  */
 final class Strike {
     private static final Duration ELECTION = Duration.ofMinutes(2);
     private static final Duration READY = Duration.ofMinutes(2);
 
-    /** Within this a node has to stop by itself when its disk fails. */
+    /**
+ * The time within which a node must halt after its disk fails.
+ */
     private static final Duration STOPPING = Duration.ofMinutes(1);
 
     private final ChaosCluster cluster;
@@ -30,8 +31,9 @@ final class Strike {
     private final List<String> events;
 
     /**
-     * @param events what is done is added
-     */
+ * Creates an injector.
+ * @param events receives a description of each action
+ */
     Strike(ChaosCluster cluster, Workload workload, SplittableRandom random, List<String> events) {
         this.cluster = cluster;
         this.workload = workload;
@@ -40,8 +42,8 @@ final class Strike {
     }
 
     /**
-     * @return anomalies that show at once
-     */
+ * Injects the fault and returns the anomalies that show before recovery.
+ */
     List<String> strike(Kind kind) throws IOException, InterruptedException {
         switch (kind) {
             case POWER_CUT -> powerCut(false);
@@ -141,33 +143,33 @@ final class Strike {
         switch (random.nextInt(6)) {
             case 0 -> {
                 cut(node, true, true);
-                events.add("node " + node + " is cut off");
+                events.add("node " + node + " is isolated");
             }
             case 1 -> {
                 cut(node, true, false);
-                events.add("node " + node + " is not heard");
+                events.add("node " + node + ": outgoing traffic is blocked");
             }
             case 2 -> {
                 cut(node, false, true);
-                events.add("node " + node + " hears nothing");
+                events.add("node " + node + ": incoming traffic is blocked");
             }
             case 3 -> {
                 cluster.network().cut(leader, follower);
                 cluster.network().cut(follower, leader);
-                events.add("nodes " + leader + " and " + follower + " have lost each other");
+                events.add("traffic between nodes " + leader + " and " + follower + " is blocked");
             }
             case 4 -> {
                 boolean fromLeader = random.nextBoolean();
                 int from = fromLeader ? leader : follower;
                 int to = fromLeader ? follower : leader;
                 cluster.network().cut(from, to);
-                events.add("node " + to + " does not hear node " + from);
+                events.add("traffic to node " + to + " from node " + from + " is blocked");
             }
             default -> {
                 for (int one : cluster.nodes()) {
                     cut(one, true, true);
                 }
-                events.add("nobody hears anybody");
+                events.add("all nodes are isolated");
             }
         }
         sleep(1_500, 5_000);
@@ -178,7 +180,7 @@ final class Strike {
 
     private void rollingRestart() throws IOException, InterruptedException {
         for (int node : shuffled()) {
-            events.add("node " + node + ": kill -9 and start");
+            events.add("node " + node + ": kill -9 and restart");
             cluster.process(node).kill();
             sleep(0, 1_000);
             cluster.start(node);
@@ -203,7 +205,9 @@ final class Strike {
         return anomalies;
     }
 
-    /** What the failed fsync was to write is taken from the disk as soon as the node has ended. */
+    /**
+ * Fails fsync on one node, and discards the node's unsynced data once it has exited.
+ */
     private List<String> syncError() throws IOException, InterruptedException {
         int node = oftenTheLeader();
         events.add("node " + node + ": fsync fails");
@@ -225,9 +229,9 @@ final class Strike {
         boolean must = cluster.engine() == Engine.PORTOLAN;
         Optional<String> why =
                 cluster.process(node).awaitEnd(must ? STOPPING : STOPPING.dividedBy(12));
-        events.add("node " + node + why.map(" stopped: "::concat).orElse(" still runs"));
+        events.add("node " + node + why.map(" stopped: "::concat).orElse(" is still running"));
         return must && why.isEmpty()
-                ? List.of("node " + node + " goes on though its disk fails")
+                ? List.of("node " + node + " keeps running although its disk fails")
                 : List.of();
     }
 
@@ -235,7 +239,7 @@ final class Strike {
         for (int jump = 0; jump < 4; jump++) {
             int node = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
             Duration ahead = Duration.ofSeconds(random.nextLong(-100_000, 100_000));
-            events.add("node " + node + ": the clock is " + ahead + " ahead");
+            events.add("node " + node + ": clock offset is " + ahead);
             cluster.disk(node).moveClock(ahead);
             sleep(200, 1_000);
         }
@@ -266,6 +270,9 @@ final class Strike {
         return followers.get(random.nextInt(followers.size()));
     }
 
+/**
+ * Returns the leader two times out of three, and otherwise a random follower.
+ */
     private int oftenTheLeader() throws InterruptedException {
         return random.nextInt(3) > 0 ? leader() : follower();
     }

@@ -1,6 +1,8 @@
 package dev.portolan.chaos.control;
 
-/** The cluster does not get where it must, in time. */
+/**
+ * Thrown when the cluster does not reach an expected state in time.
+ */
 final class StuckException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

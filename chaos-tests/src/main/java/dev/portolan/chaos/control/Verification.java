@@ -13,9 +13,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What must hold at the end of every round, whatever happened in it. Pure. */
+/**
+ * Checks the invariants that must hold at the end of every round, whichever fault was injected. Does no I/O.
+ */
 final class Verification {
-    /** So many keys of one kind of anomaly are named. */
+    /**
+ * The number of examples reported for each kind of anomaly.
+ */
     private static final int NAMED = 3;
 
     private final Notes notes;
@@ -23,8 +27,9 @@ final class Verification {
     private final List<String> anomalies = new ArrayList<>();
 
     /**
-     * @param contents of each node, after everything acknowledged has reached it
-     */
+ * Creates a verifier.
+ * @param contents each node's state after it has caught up
+ */
     Verification(Notes notes, Map<Integer, Map<String, ChaosCluster.Stored>> contents) {
         this.notes = notes;
         this.contents = Map.copyOf(contents);
@@ -52,14 +57,16 @@ final class Verification {
             newest.forEach((key, write) -> {
                 ChaosCluster.Stored stored = content.get(key);
                 if (!holds(stored, write)) {
-                    lost.add(write + " is " + stored);
+                    lost.add(write + " is stored as " + stored);
                 }
             });
             report("node " + node + " lost acknowledged writes", lost);
         });
     }
 
-    /** A key that others write as well may have gone on since. */
+    /**
+ * Returns true if a stored value is consistent with the key's newest acknowledged write. A shared key may have a higher revision, from a later write whose response was lost.
+ */
     private static boolean holds(ChaosCluster.@Nullable Stored stored, Notes.Acknowledged newest) {
         if (stored == null) {
             return false;
@@ -85,7 +92,9 @@ final class Verification {
         report("nodes disagree", differences);
     }
 
-    /** A write that began after another was acknowledged has a higher revision. */
+    /**
+ * Checks that a write invoked after another was acknowledged has a higher revision.
+ */
     private void revisionsFollowTime() {
         List<String> backwards = new ArrayList<>();
         List<Notes.Acknowledged> byBegin = notes.acknowledged();
@@ -102,7 +111,7 @@ final class Verification {
                 backwards.add(write + " began after revision " + highest + " was acknowledged");
             }
         }
-        report("revisions do not follow time", backwards);
+        report("revisions violate real-time order", backwards);
     }
 
     private void historiesAreLinearizable() {

@@ -7,7 +7,9 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Some clients that use the cluster until they are told to end. */
+/**
+ * The concurrent clients of a round, which run random operations until they are stopped.
+ */
 final class Workload {
     private static final int CLIENTS = 8;
     private static final Duration ENDING = Duration.ofMinutes(1);
@@ -19,15 +21,18 @@ final class Workload {
     private volatile boolean ended;
 
     /**
-     * @param door as {@link Client} has it
-     */
+ * Creates the workload without starting it.
+ * @param door picks the node for each new connection
+ */
     Workload(Notes notes, Function<RandomGenerator, Network.Address> door, long seed) {
         this.notes = notes;
         this.door = door;
         this.random = new SplittableRandom(seed);
     }
 
-    /** Makes the registers and lists, and lets the clients begin. */
+    /**
+ * Creates the registers and lists, then starts the clients.
+ */
     void begin() throws InterruptedException {
         try (Client first = new Client("c0", door, random.split(), notes)) {
             for (int i = 0; i < Client.REGISTERS; i++) {
@@ -44,7 +49,9 @@ final class Workload {
         }
     }
 
-    /** Waits until so many more writes are acknowledged. */
+    /**
+ * Waits until {@code writes} further writes are acknowledged.
+ */
     void awaitMore(int writes, Duration patience) throws InterruptedException {
         int target = notes.acknowledgedCount() + writes;
         long end = System.nanoTime() + patience.toNanos();
@@ -61,18 +68,22 @@ final class Workload {
         }
     }
 
-    /** Writes that began after a moment of {@link System#nanoTime}, and were acknowledged. */
+    /**
+ * Counts the acknowledged writes that were invoked after a {@link System#nanoTime} value.
+ */
     int acknowledgedSince(long moment) {
         return (int)
                 notes.acknowledged().stream().filter(write -> write.invoked() - moment > 0).count();
     }
 
-    /** Lets every client finish what it is at, and reads everything a last time. */
+    /**
+ * Stops the clients after their current operation, then reads every register and list once more.
+ */
     void end() throws InterruptedException {
         ended = true;
         for (Thread thread : threads) {
             if (!thread.join(ENDING)) {
-                throw new IllegalStateException("a client does not end");
+                throw new IllegalStateException("a client did not stop in time");
             }
         }
         try (Client last = new Client("last", door, random.split(), notes)) {

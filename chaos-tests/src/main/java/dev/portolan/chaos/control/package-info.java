@@ -1,7 +1,5 @@
 /**
- * Three control nodes as processes, their disks and the links between them in our hands; clients
- * that note what they were told; faults by seed; and checks that nothing acknowledged is lost, that
- * all nodes agree, and that every history has an explanation.
+ * Fault injection tests for the control store. Three control nodes run as processes whose disks and network the test controls, while clients record every response. After a seeded fault, the test checks that no acknowledged write is lost, that all nodes agree, and that every history is linearizable.
  */
 @NullMarked
 package dev.portolan.chaos.control;

@@ -11,17 +11,19 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * The disk of one process: a directory of its own, and beside it what the preloaded library notes
- * and is told. Faults act at once on a running process, and stay until they are mended. For one
- * thread.
+ * The data directory of one process, with injectable faults. A separate state directory holds the preloaded library's undo log and a shared memory page of fault settings. Faults affect a running process immediately and last until they are cleared. Not thread-safe.
  */
 public final class Disk {
-    /** As errno has them on Linux. */
+    /**
+ * Linux errno values.
+ */
     private static final int INPUT_OUTPUT_ERROR = 5;
 
     private static final int NO_SPACE = 28;
 
-    /** The library has the same list, as places of 64-bit numbers. */
+    /**
+ * The 64-bit slots of the shared page. Must match {@code enum fault} in {@code powercut.c}.
+ */
     private enum Fault {
         LIE(0),
         SYNC_MICROS(1),
@@ -51,11 +53,10 @@ public final class Disk {
     }
 
     /**
-     * A disk without a fault.
-     *
-     * @param directory what is on it; made where it is not there
-     * @param side what is kept beside it, on the same file system
-     */
+ * Creates a disk with no active faults.
+ * @param directory the data directory, created if it is missing
+ * @param side the directory for the library's state, on the same file system
+ */
     public static Disk create(PreloadLibrary library, Path directory, Path side)
             throws IOException {
         Files.createDirectories(directory);
@@ -76,7 +77,9 @@ public final class Disk {
         return directory;
     }
 
-    /** What a process that uses this disk needs in its environment. */
+    /**
+ * Returns the environment variables that make a process use this disk.
+ */
     public Map<String, String> environment() {
         return Map.of(
                 "LD_PRELOAD", library.file().toString(),
@@ -84,7 +87,9 @@ public final class Disk {
                 "POWERCUT_SIDE", side.toString());
     }
 
-    /** From now on syncs do nothing and report success. */
+    /**
+ * Makes syncs do nothing and report success.
+ */
     public void lie() {
         set(Fault.LIE, 1);
     }
@@ -93,38 +98,44 @@ public final class Disk {
         set(Fault.SYNC_MICROS, delay.toNanos() / 1_000);
     }
 
-    /** Syncs fail, and what they were to write is lost, as Linux has it. */
+    /**
+ * Makes syncs fail with EIO. As on Linux, a later sync does not write the affected pages.
+ */
     public void failSyncs() {
         set(Fault.SYNC_ERRNO, INPUT_OUTPUT_ERROR);
     }
 
-    /** Whatever needs space fails. */
+    /**
+ * Makes every operation that needs space fail with ENOSPC.
+ */
     public void fill() {
         set(Fault.WRITE_ERRNO, NO_SPACE);
     }
 
-    /** Sets the wall clock of the process ahead, or back. */
+    /**
+ * Shifts the process's wall clock. A negative offset sets it back.
+ */
     public void moveClock(Duration ahead) {
         set(Fault.CLOCK_MILLIS, ahead.toMillis());
     }
 
-    /** Ends every fault. */
     public void mend() {
         for (Fault fault : Fault.values()) {
             set(fault, 0);
         }
     }
 
-    /** How often files and directories of this disk were synced. */
+    /**
+ * Returns the number of sync calls on this disk's files and directories.
+ */
     public long syncs() {
         return faults.getLong(COUNTED_SYNCS * Long.BYTES);
     }
 
     /**
-     * Takes back what was not synced. No process may be using the disk.
-     *
-     * @throws IOException when the notes do not fit what is on the disk
-     */
+ * Rolls back unsynced changes. No process may be using the disk.
+ * @throws IOException if the undo log does not match the files
+ */
     public RolledBack cutPower(PowerCut cut) throws IOException {
         return cut.apply(directory, side);
     }

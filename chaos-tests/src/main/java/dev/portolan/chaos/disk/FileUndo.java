@@ -10,16 +10,22 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** What of one file's content is not on disk, page by page, as a log is gone through. */
+/**
+ * The unsynced changes to one file's content and size, collected per page while the undo log is read.
+ */
 final class FileUndo {
     private static final int PAGE = 4096;
 
-    /** Bytes to put back. */
+    /**
+ * The bytes that one change overwrote within a page.
+ */
     private record Fragment(long position, long offset, ByteBuffer old) {}
 
     private record Size(long position, long before) {}
 
-    /** Changes of one page since it was on disk; a failed sync leaves it clean and not on disk. */
+    /**
+ * The changes to one page since it was last synced. A failed sync marks the page clean without persisting it, so later syncs skip it until it is written again.
+ */
     private static final class Page {
         final List<Fragment> fragments = new ArrayList<>();
         long cleanUpTo = -1;
@@ -73,11 +79,10 @@ final class FileUndo {
     }
 
     /**
-     * Puts back what is asked for.
-     *
-     * @param isLost asked for each page and for the size
-     * @return how many pages
-     */
+ * Rolls back the lost changes.
+ * @param isLost decides once for the file size and once for each page
+ * @return the number of pages rolled back
+ */
     int undo(Path file, BooleanSupplier isLost) throws IOException {
         int undone = 0;
         try (FileChannel channel =

@@ -12,29 +12,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Takes names back: files and directories that were created, removed or renamed. */
+/**
+ * Rolls back changes to directory entries: the creation, removal and renaming of files and directories.
+ */
 final class NameUndo {
     private final Path directory;
     private final Path kept;
     private Map<Long, Path> byInode;
 
     /**
-     * @param kept links to the files that were removed or replaced, by inode
-     */
+ * Indexes the data directory by inode.
+ * @param kept holds hard links to removed and replaced files, named by inode number
+ */
     NameUndo(Path directory, Path kept) throws IOException {
         this.directory = directory;
         this.kept = kept;
         this.byInode = walk();
     }
 
-    /** Where a file is, with the removed ones; null when it is gone for good. */
+    /**
+ * Returns the path of an inode, which is its retained link if the file was removed, or null if there is neither.
+ */
     @Nullable Path find(long inode) {
         Path place = byInode.get(inode);
         Path removed = kept.resolve(Long.toString(inode));
         return place != null || !Files.exists(removed) ? place : removed;
     }
 
-    /** Newest first, as they stand in {@code changes}. */
+    /**
+ * Undoes the changes, which must be ordered newest first.
+ */
     void undo(List<Undo> changes) throws IOException {
         for (Undo change : changes) {
             switch (change) {
@@ -121,6 +128,6 @@ final class NameUndo {
     }
 
     private static IllegalArgumentException notAName(Undo undo) {
-        return new IllegalArgumentException(undo + " changes no name");
+        return new IllegalArgumentException(undo + " is not a change to a directory entry");
     }
 }

@@ -12,21 +12,26 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * What a disk forgets when the power goes, by the notes of the preloaded library. What was synced
- * stays. Of the rest either everything is lost, or for each page of 4096 bytes and for each size a
- * coin decides, and of the names the first few stay: disks write back in any order, and file
- * systems order their names.
+ * A simulated power cut, which rolls back unsynced changes using the preloaded library's undo log. Synced changes always survive. The rest is lost either entirely or at random. In the random case each 4096-byte page and each file size is decided separately, because disks write back in any order, while a prefix of the directory changes survives, because file systems keep those in order.
  */
 public final class PowerCut {
-    /** When a file's name is on disk. */
+    /**
+ * The point at which a change to a directory entry becomes durable.
+ */
     public enum Names {
-        /** After its directory was synced: all that POSIX promises. */
+        /**
+ * After the directory is synced, which is all that POSIX guarantees.
+ */
         SYNCED_WITH_DIRECTORY,
-        /** After any sync that follows: what a file system with a journal, such as ext4, does. */
+        /**
+ * After any later sync, as on a journaling file system such as ext4.
+ */
         SYNCED_WITH_ANYTHING
     }
 
-    /** Decides what survives though it was not synced. */
+    /**
+ * Decides which unsynced changes survive.
+ */
     private interface Luck {
         boolean isLost();
 
@@ -41,7 +46,9 @@ public final class PowerCut {
         this.luck = luck;
     }
 
-    /** Everything that was not synced is lost: the worst that a disk may do, not the likeliest. */
+    /**
+ * Returns a power cut that loses every unsynced change: the worst case, though not the most likely one.
+ */
     public static PowerCut losingAll(Names names) {
         return new PowerCut(
                 names,
@@ -58,7 +65,9 @@ public final class PowerCut {
                 });
     }
 
-    /** Chance decides about what was not synced. */
+    /**
+ * Returns a power cut that loses a random part of the unsynced changes.
+ */
     public static PowerCut losingSome(Names names, RandomGenerator random) {
         return new PowerCut(
                 names,
@@ -75,7 +84,9 @@ public final class PowerCut {
                 });
     }
 
-    /** Changes the directory to what is left, and forgets the notes. */
+    /**
+ * Rolls back the lost changes in the directory, then discards the undo log.
+ */
     RolledBack apply(Path directory, Path side) throws IOException {
         Path kept = side.resolve("kept");
         Path logFile = side.resolve("undo.log");
@@ -100,7 +111,9 @@ public final class PowerCut {
         return new RolledBack(files, pages, lost.size());
     }
 
-    /** What is not on disk at the end of a log. */
+    /**
+ * The changes that are not yet durable at the end of an undo log.
+ */
     private record Pending(Map<Long, FileUndo> files, List<Undo> names) {
         static Pending after(List<Undo> log, Names rule) {
             Set<Long> cancelled = new HashSet<>();
@@ -147,7 +160,9 @@ public final class PowerCut {
             }
         }
 
-        /** A rename between two directories is on disk with the one that gets the name. */
+        /**
+ * Returns true if a sync of the directory makes the change durable. A rename belongs to its target directory.
+ */
         private static boolean isIn(Undo change, long directory) {
             return switch (change) {
                 case Undo.Create create -> create.directory() == directory;

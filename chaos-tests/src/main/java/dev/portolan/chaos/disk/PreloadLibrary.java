@@ -6,17 +6,18 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The library to preload, built with this machine's C compiler. */
+/**
+ * The LD_PRELOAD library that injects disk and clock faults, built with the local C compiler.
+ */
 public record PreloadLibrary(Path file) {
     private static final int COMPILING_SECONDS = 60;
 
     /**
-     * Builds it.
-     *
-     * @param folder where to; anything may remove it later
-     * @return empty where there is no Linux or no {@code gcc}
-     * @throws IOException when the compiler refuses the source
-     */
+ * Compiles the library.
+ * @param folder the output directory, which may be temporary
+ * @return empty if the system is not Linux or has no {@code gcc}
+ * @throws IOException if compilation fails or times out
+ */
     public static Optional<PreloadLibrary> build(Path source, Path folder)
             throws IOException, InterruptedException {
         if (!System.getProperty("os.name").equals("Linux")) {
@@ -48,7 +49,7 @@ public record PreloadLibrary(Path file) {
         }
         if (compiler.exitValue() != 0) {
             throw new IOException(
-                    "gcc refused %s: %s"
+                    "gcc failed to compile %s: %s"
                             .formatted(source, Files.readString(folder.resolve("gcc.log"))));
         }
         return Optional.of(new PreloadLibrary(library));

@@ -1,10 +1,9 @@
 package dev.portolan.chaos.disk;
 
 /**
- * What a power cut took.
- *
- * @param files that lost content
- * @param pages of 4096 bytes that went back to what they were
- * @param names that were taken back: files created, removed or renamed
+ * The changes that a power cut rolled back.
+ * @param files the number of files with unsynced changes
+ * @param pages the number of 4096-byte pages restored to their old content
+ * @param names the number of creations, removals and renames undone
  */
 public record RolledBack(int files, int pages, int names) {}

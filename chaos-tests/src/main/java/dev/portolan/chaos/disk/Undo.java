@@ -13,30 +13,38 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One note of the preloaded library; {@code position} is its place in the log, which positions in
- * other notes refer to. A file or directory goes by its inode's number, which is not used again
- * while the log lives.
+ * A record in the preloaded library's undo log. {@code position} is the record's byte offset in the log, by which other records refer to it. Files and directories are identified by inode numbers, which are not reused while the log exists.
  */
 sealed interface Undo {
     long position();
 
-    /** Bytes that were replaced; what is missing of {@code old} was zeros or behind the end. */
+    /**
+ * A write, with the bytes that it replaced. {@code oldBytes} omits trailing zeros and anything past the old end of the file.
+ */
     record Write(
             long position, long inode, long offset, long sizeBefore, long length, ByteBuffer old)
             implements Undo {}
 
-    /** A size that was changed; {@code cut} is what was cut off, without zeros at its end. */
+    /**
+ * A change of the file size, with the truncated bytes except for trailing zeros.
+ */
     record Resize(long position, long inode, long size, long sizeBefore, ByteBuffer cut)
             implements Undo {}
 
-    /** Everything of this file that was noted before {@code upTo} is on disk. */
+    /**
+ * A sync: all changes to this file logged before {@code upTo} are durable.
+ */
     record Sync(long position, long inode, long upTo) implements Undo {}
 
-    /** The same for a part of it. */
+    /**
+ * A sync of a byte range: changes to the range logged before {@code upTo} are durable.
+ */
     record SyncRange(long position, long inode, long upTo, long offset, long length)
             implements Undo {}
 
-    /** What was noted of this file before {@code upTo} will not be on disk unless written again. */
+    /**
+ * A failed sync: changes to this file logged before {@code upTo} do not become durable unless their pages are written again.
+ */
     record SyncFailed(long position, long inode, long upTo) implements Undo {}
 
     record Create(long position, long directory, String name) implements Undo {}
@@ -45,8 +53,9 @@ sealed interface Undo {
             implements Undo {}
 
     /**
-     * @param replaced the inode of the file that had the new name, or 0
-     */
+ * A rename.
+ * @param replaced the inode of the file that previously had the new name, or 0
+ */
     record Rename(
             long position,
             long fromDirectory,
@@ -57,13 +66,19 @@ sealed interface Undo {
             long replaced)
             implements Undo {}
 
-    /** The names in this directory that were noted before {@code upTo} are on disk. */
+    /**
+ * A directory sync: all changes to its entries logged before {@code upTo} are durable.
+ */
     record SyncDirectory(long position, long directory, long upTo) implements Undo {}
 
-    /** The change noted at {@code which} was not made. */
+    /**
+ * Cancels an earlier record whose system call failed.
+ */
     record Cancel(long position, long which) implements Undo {}
 
-    /** The whole log; a record at its end that is cut short was followed by no change. */
+    /**
+ * Reads the whole log. A truncated last record is ignored, because its change was never made.
+ */
     static List<Undo> readLog(Path file) throws IOException {
         List<Undo> log = new ArrayList<>();
         if (!Files.exists(file)) {
@@ -74,7 +89,7 @@ sealed interface Undo {
             while (position + HEADER_BYTES <= channel.size()) {
                 ByteBuffer header = read(channel, position, HEADER_BYTES);
                 if (header.getInt() != MAGIC) {
-                    throw new IOException(file + " has no record at " + position);
+                    throw new IOException(file + " has no valid record at offset " + position);
                 }
                 int kind = header.getInt();
                 long[] fields = {
@@ -112,7 +127,7 @@ sealed interface Undo {
             }
             case 9 -> new SyncDirectory(position, field[0], field[1]);
             case 10 -> new Cancel(position, field[1]);
-            default -> throw new IOException("a record of kind " + kind + " at " + position);
+            default -> throw new IOException("unknown record kind " + kind + " at offset " + position);
         };
     }
 

@@ -1,7 +1,5 @@
 /**
- * A disk that forgets what was not synced, and can be made slow, full, broken or a liar: the Java
- * side of the library that {@code src/main/c/powercut.c} is, which is preloaded into a process
- * under test.
+ * Disk fault injection: power cuts that lose unsynced data, slow, failing or ignored syncs, and a full disk. This package controls the LD_PRELOAD library {@code src/main/c/powercut.c}, which runs inside the process under test.
  */
 @NullMarked
 package dev.portolan.chaos.disk;

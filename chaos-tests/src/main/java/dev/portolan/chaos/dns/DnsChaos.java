@@ -21,14 +21,12 @@ import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 
 /**
- * {@code portolan chaos dns}: packets that are nearly queries, for one name server that lives
- * through all of them. Each seed has the same number; its result is a line in a file, so that a
- * long run can be taken in slices.
+ * {@code portolan chaos dns}: fuzzes one DNS server, which keeps running across all seeds. Each seed sends the same number of packets and appends its result to a file, so that a long run can be resumed.
  */
 @Command(
         name = "dns",
         description =
-                "Spoiled packets for a name server; exit code 1 after a reply that must not be.")
+                "Fuzz the DNS server with malformed packets; exit code 1 after a finding.")
 public final class DnsChaos implements Callable<Integer> {
     private static final int PER_SEED = 100_000;
 
@@ -37,15 +35,15 @@ public final class DnsChaos implements Callable<Integer> {
     @Option(
             names = "--packets",
             description =
-                    "How many in all, 100,000 for each seed from 1 on (default: ${DEFAULT-VALUE}).")
+                    "Total number of packets. Seeds count from 1 and send 100,000 each (default: ${DEFAULT-VALUE}).")
     private long packets = 1_000_000;
 
     @Mixin private ResumableRunOptions run = new ResumableRunOptions("dns.tsv");
 
-    @Option(names = "--seed", description = "Only this seed.")
+    @Option(names = "--seed", description = "Run only this seed.")
     private @Nullable Long seed;
 
-    @Option(names = "--folder", description = "For the server's zones and keys.")
+    @Option(names = "--folder", description = "The directory for the server's zone files and keys.")
     private Path folder = Path.of("chaos-tests", "target", "chaos", "dns");
 
     private DnsChaos() {}
@@ -78,7 +76,7 @@ public final class DnsChaos implements Callable<Integer> {
                 broken += result.findings().isEmpty() ? 0 : 1;
             }
         }
-        out.println(broken == 0 ? "nothing found" : broken + " seeds with findings");
+        out.println(broken == 0 ? "no findings" : broken + " seeds with findings");
         out.flush();
         return broken == 0 ? 0 : 1;
     }

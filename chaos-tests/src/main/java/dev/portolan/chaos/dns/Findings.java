@@ -10,18 +10,24 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/** What must not be, with the packet that showed it. Safe for use by many threads. */
+/**
+ * The violations that a fuzzing round found, with the packets that caused them. Thread-safe.
+ */
 final class Findings {
     private static final Logger log = LoggerFactory.getLogger(Findings.class);
 
-    /** The first ones are enough to begin with. */
+    /**
+ * Further findings are dropped, since the first few are enough for debugging.
+ */
     private static final int KEPT = 10;
 
     private static final int SHOWN = 2048;
 
     private final List<String> kept = new ArrayList<>();
 
-    /** Logs it at once, in case that the server does not come to an end. */
+    /**
+ * Records a finding and logs it immediately, in case the server hangs later.
+ */
     synchronized void add(String finding) {
         if (kept.size() < KEPT) {
             log.error("event=chaos.dns.found {}", finding);

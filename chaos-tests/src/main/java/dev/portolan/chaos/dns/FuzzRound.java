@@ -18,17 +18,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Packets of one seed against a server: most of them inside of the process, the others over its
- * sockets. What is sent follows from the seed; what the server remembers of earlier ones does not.
+ * The fuzzing run of one seed. Most packets are passed to the server in process, and the rest go through its sockets. The seed determines the packets, but not the state that earlier packets left in the server.
  */
 final class FuzzRound {
-    /** Packets that are made from one random source and sent by one thread. */
+    /**
+ * The number of packets that one thread generates from one random source and sends.
+ */
     private static final int CHUNK = 100;
 
-    /** Of so many chunks one goes over UDP and one over TCP. */
+    /**
+ * In each group of this many chunks, one is sent over a UDP socket and one over TCP.
+ */
     private static final int SOCKET_SHARE = 50;
 
-    /** Some packets wait for the upstream; the others need not wait for them. */
+    /**
+ * Enough senders that queries waiting for the upstream do not hold up the others.
+ */
     private static final int THREADS = 64;
 
     private static final long MEMORY = 256L << 20;
@@ -50,12 +55,11 @@ final class FuzzRound {
     }
 
     /**
-     * What came of it.
-     *
-     * @param replies inside of the process
-     * @param heap in use afterwards, in bytes
-     * @param findings what must not be; empty when all is well
-     */
+ * The result of one seed.
+ * @param replies the number of responses to in-process packets
+ * @param heap the heap in use after the round
+ * @param findings the violations found; empty if the round passed
+ */
     record Result(long seed, int packets, long replies, long heap, List<String> findings) {
         Result {
             findings = List.copyOf(findings);
@@ -80,7 +84,7 @@ final class FuzzRound {
         sockets.good().forEach(findings::add);
         long heap = heap();
         if (heap > MEMORY) {
-            findings.add((heap >> 20) + " MiB are in use after a collection");
+            findings.add((heap >> 20) + " MiB of heap are in use after a garbage collection");
         }
         return new Result(seed, packets, replies.get(), heap, findings.all());
     }
@@ -135,7 +139,9 @@ final class FuzzRound {
                 .ifPresent(what -> findings.add(Findings.describe(what, transport, packet)));
     }
 
-    /** After a collection, in bytes. */
+    /**
+ * Returns the heap in use after a garbage collection.
+ */
     private static long heap() {
         System.gc();
         Runtime runtime = Runtime.getRuntime();

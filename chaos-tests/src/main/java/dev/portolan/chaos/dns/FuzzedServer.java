@@ -30,11 +30,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A name server on this machine with the plugins that people run: names of a cluster set, zones
- * from files, plain and signed, and others from an upstream that answers garbage.
+ * The DNS server under test, on loopback and with commonly used plugins. It serves {@code clusterset.local}, a signed and an unsigned zone file, and forwards other names to a {@link GarbageUpstream}.
  */
 final class FuzzedServer implements AutoCloseable {
-    /** A name that the server always knows, and its one address. */
+    /**
+ * A name that must always resolve to {@link #GOOD_ADDRESS}.
+ */
     static final String GOOD_NAME = "www.plain.test.";
 
     static final String GOOD_ADDRESS = "192.0.2.10";
@@ -59,8 +60,9 @@ final class FuzzedServer implements AutoCloseable {
     }
 
     /**
-     * @param folder for its zones and keys
-     */
+ * Starts the server and waits until it has loaded the service catalog.
+ * @param folder the directory for zone files and keys
+ */
     static FuzzedServer start(Path folder) throws IOException, InterruptedException {
         for (String zone : List.of("plain.test", "signed.test")) {
             Files.writeString(folder.resolve(zone), resource(zone));
@@ -95,7 +97,9 @@ final class FuzzedServer implements AutoCloseable {
         return server;
     }
 
-    /** Names to ask it for. */
+    /**
+ * Returns a generator of names in this server's zones.
+ */
     static NameMaker names() {
         return new NameMaker(
                 List.of(
@@ -131,7 +135,9 @@ final class FuzzedServer implements AutoCloseable {
                         "."));
     }
 
-    /** More than any message can hold. */
+    /**
+ * Returns a TXT RRset that is too large for any DNS message.
+ */
     private static String hugeSet() {
         return IntStream.range(0, 300)
                 .mapToObj(i -> "huge IN TXT " + i + "x".repeat(240) + "\n")
@@ -141,7 +147,7 @@ final class FuzzedServer implements AutoCloseable {
     private static String resource(String name) throws IOException {
         try (InputStream input = FuzzedServer.class.getResourceAsStream(name)) {
             if (input == null) {
-                throw new IllegalStateException("no resource " + name);
+                throw new IllegalStateException("missing class path resource " + name);
             }
             return new String(input.readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -151,12 +157,16 @@ final class FuzzedServer implements AutoCloseable {
         return server.addresses().values().iterator().next().getPort();
     }
 
-    /** What it answers, without its sockets. */
+    /**
+ * Returns the server's packet handler, which bypasses the sockets.
+ */
     PacketAnswers packets() {
         return server.packets(server.addresses().keySet().iterator().next());
     }
 
-    /** On how many queries a plugin has failed so far. */
+    /**
+ * Returns the number of queries on which a plugin has thrown so far.
+ */
     long failures() {
         return (long) registry.get("coredns_panics").counter().count();
     }
@@ -172,13 +182,15 @@ final class FuzzedServer implements AutoCloseable {
         long end = System.nanoTime() + PATIENCE;
         while (server.catalog().current().isEmpty()) {
             if (System.nanoTime() > end) {
-                throw new IllegalStateException("the name server has read no catalogue");
+                throw new IllegalStateException("the DNS server did not load the service catalog in time");
             }
             Thread.sleep(10);
         }
     }
 
-    /** Two members with two services: one with a virtual address, one headless. */
+    /**
+ * Stores two member clusters that each export a ClusterIP service and a headless service.
+ */
     private static void writeTo(MemoryStore store) {
         for (int member = 1; member <= 2; member++) {
             put(

@@ -22,9 +22,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * A name server on this machine that answers every question, half of them with what no server
- * should send: forged ids first, spoiled messages, records of others, aliases in a circle. The
- * answer follows from the question.
+ * A misbehaving upstream DNS server on loopback. Its responses include unrelated records and CNAME loops. About half are also corrupted, sometimes after a copy with a wrong ID. The question determines the response.
  */
 final class GarbageUpstream implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GarbageUpstream.class);
@@ -89,16 +87,19 @@ final class GarbageUpstream implements AutoCloseable {
         boolean isAnswer = spoiled.length > ID && spoiled[ID] < 0;
         send(isAnswer ? spoiled : answer, from);
         if (isAnswer) {
-            // Whoever has passed over the first one need not wait for a timeout.
+            // Send the intact response too, so that a client that discarded the first does not time
+            // out.
             send(answer, from);
         }
     }
 
-    /** Options of clients are passed on as they are, and may be anything. */
+    /**
+ * Returns only the header and question of a query. Clients' EDNS options are forwarded unchanged and may be malformed.
+ */
     private static byte[] questionOf(byte[] query) throws IOException {
         int end =
                 MessageOutline.of(query)
-                        .orElseThrow(() -> new IOException("a query with a wrong count"))
+                        .orElseThrow(() -> new IOException("the query is shorter than its section counts require"))
                         .questionEnd();
         byte[] question = Arrays.copyOf(query, end);
         Arrays.fill(question, RECORDS, MessageOutline.HEADER, (byte) 0);

@@ -4,20 +4,19 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Where the parts of a DNS message are (RFC 1035 §4.1), read without the server's own decoder.
- * Names are passed over, not followed.
- *
- * @param questionEnd where the records begin
- * @param payload what the first OPT record among the additional records says that its sender takes
- *     over UDP, in bytes
- * @param options how many OPT records there are
- * @param end of the last record
+ * The section boundaries of a DNS message (RFC 1035 §4.1), parsed independently of the server's decoder. Names are skipped without following compression pointers.
+ * @param questionEnd the offset at which the records begin
+ * @param payload the size in bytes that the first OPT record advertises
+ * @param options the number of OPT records in the additional section
+ * @param end the offset after the last record
  */
 record MessageOutline(int questions, int questionEnd, OptionalInt payload, int options, int end) {
     static final int HEADER = 12;
     private static final int OPT = 41;
 
-    /** Empty when the message ends before it has all that its header counts. */
+    /**
+ * Parses a message, or returns empty if it is shorter than its section counts require.
+ */
     static Optional<MessageOutline> of(byte[] message) {
         try {
             return Optional.of(new Reading(message).outline());

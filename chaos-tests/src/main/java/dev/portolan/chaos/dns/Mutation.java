@@ -3,9 +3,13 @@ package dev.portolan.chaos.dns;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/** One way to spoil a message. The id stays, so that it is known what a reply belongs to. */
+/**
+ * A way to corrupt a DNS message. The ID is preserved, so that a response can be matched to its query.
+ */
 enum Mutation {
-    /** Ends too early. */
+    /**
+ * Truncates the message at a random offset.
+ */
     TRUNCATE {
         @Override
         byte[] spoil(byte[] message, RandomGenerator random) {
@@ -13,7 +17,9 @@ enum Mutation {
         }
     },
 
-    /** Its header counts what is not there. */
+    /**
+ * Sets one of the header's section counts to a random value.
+ */
     LYING_COUNT {
         @Override
         byte[] spoil(byte[] message, RandomGenerator random) {
@@ -23,7 +29,9 @@ enum Mutation {
         }
     },
 
-    /** A name that points to itself, forward, into the header or to anywhere. */
+    /**
+ * Writes a compression pointer that points to itself, forward, into the header or to a random offset.
+ */
     POINTER {
         @Override
         byte[] spoil(byte[] message, RandomGenerator random) {
@@ -42,7 +50,9 @@ enum Mutation {
         }
     },
 
-    /** A few bits have turned. */
+    /**
+ * Flips up to eight bits.
+ */
     FLIP_BITS {
         @Override
         byte[] spoil(byte[] message, RandomGenerator random) {
@@ -55,7 +65,9 @@ enum Mutation {
         }
     },
 
-    /** A length, or something else, is at its edge. */
+    /**
+ * Sets one byte, which may be a length, to a boundary value.
+ */
     EDGE_VALUE {
         @Override
         byte[] spoil(byte[] message, RandomGenerator random) {
@@ -68,7 +80,9 @@ enum Mutation {
         }
     },
 
-    /** A part stands there twice, or something else stands in between. */
+    /**
+ * Duplicates a range of bytes, or inserts random ones.
+ */
     INSERT {
         @Override
         byte[] spoil(byte[] message, RandomGenerator random) {
@@ -85,7 +99,9 @@ enum Mutation {
         }
     },
 
-    /** A part is missing. */
+    /**
+ * Removes a range of bytes.
+ */
     CUT_OUT {
         @Override
         byte[] spoil(byte[] message, RandomGenerator random) {
@@ -97,7 +113,9 @@ enum Mutation {
         }
     },
 
-    /** Nothing is left but the header. */
+    /**
+ * Replaces everything after the header with random bytes.
+ */
     NOISE {
         @Override
         byte[] spoil(byte[] message, RandomGenerator random) {
@@ -114,14 +132,18 @@ enum Mutation {
     private static final int[] EDGES = {0, 1, 0x3f, 0x40, 0x7f, 0x80, 0xbf, 0xc0, 0xfe, 0xff};
     private static final Mutation[] ALL = values();
 
-    /** The message itself is left as it is. */
+    /**
+ * Returns the mutated message without modifying the argument.
+ */
     abstract byte[] spoil(byte[] message, RandomGenerator random);
 
     static Mutation any(RandomGenerator random) {
         return ALL[random.nextInt(ALL.length)];
     }
 
-    /** A message that is too short for it stays as it is. */
+    /**
+ * Returns a copy with one byte replaced. An offset past the end changes nothing.
+ */
     private static byte[] with(byte[] message, int at, int value) {
         byte[] changed = message.clone();
         if (at < changed.length) {

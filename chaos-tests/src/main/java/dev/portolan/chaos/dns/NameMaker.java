@@ -4,9 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Names to ask for, in wire form: mostly such as the server has, and some as long as can be. */
+/**
+ * Generates query names in wire format: mostly names that the server has, and some of maximum length or with special labels.
+ */
 final class NameMaker {
-    /** Labels that mean something to a plugin, a format, a template or a path. */
+    /**
+ * Labels with a special meaning in a plugin, a format string, a template or a file path.
+ */
     private static final List<String> ODD =
             List.of(
                     "*",
@@ -35,9 +39,10 @@ final class NameMaker {
     private final List<String> zones;
 
     /**
-     * @param known names that have records
-     * @param zones in which there may be others
-     */
+ * Creates a generator.
+ * @param known names that have records
+ * @param zones the zones in which to generate other names
+ */
     NameMaker(List<String> known, List<String> zones) {
         this.known = List.copyOf(known);
         this.zones = List.copyOf(zones);
@@ -59,7 +64,9 @@ final class NameMaker {
         return random.nextInt(4) == 0 ? inMixedCase(name, random) : name;
     }
 
-    /** So many labels below a name, or as many as there is room for. */
+    /**
+ * Prepends a label to a name {@code labels} times, or as often as fits in 255 bytes.
+ */
     private static byte[] below(String parent, RandomGenerator random, int labels, String label) {
         byte[] end = wire(parent);
         byte[] one = label.getBytes(StandardCharsets.ISO_8859_1);

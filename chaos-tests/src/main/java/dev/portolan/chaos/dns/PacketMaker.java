@@ -3,8 +3,7 @@ package dev.portolan.chaos.dns;
 import java.util.random.RandomGenerator;
 
 /**
- * Packets that a server may meet: queries of every kind, a part of them spoiled by one or several
- * {@link Mutation}s.
+ * Generates queries with many types, classes and EDNS options, and corrupts half of them with up to three {@link Mutation}s.
  */
 final class PacketMaker {
     private static final int[] TYPES = {
@@ -20,7 +19,9 @@ final class PacketMaker {
     private static final int TSIG = 250;
     private static final int SOA = 6;
 
-    /** What an option or a record may be as long as, once in a while. */
+    /**
+ * The total size that the options of one OPT record can reach in rare cases.
+ */
     private static final int GIANT = 40_000;
 
     private final NameMaker names;
@@ -29,7 +30,9 @@ final class PacketMaker {
         this.names = names;
     }
 
-    /** Up to 64 KiB long, and maybe empty. */
+    /**
+ * Returns a packet of up to 64 KiB, which may be empty.
+ */
     byte[] next(RandomGenerator random) {
         byte[] packet = query(random);
         if (random.nextBoolean()) {
@@ -68,7 +71,9 @@ final class PacketMaker {
         return message.toBytes();
     }
 
-    /** Mostly a standard query; one in a hundred says that it is a response. */
+    /**
+ * Returns header flags, usually those of a standard query. One in a hundred has the QR bit set.
+ */
     private static int flags(RandomGenerator random) {
         int opcode = random.nextInt(16) == 0 ? random.nextInt(16) : 0;
         int bits = random.nextInt(4) == 0 ? random.nextInt(0x800) : 0x100;
@@ -106,7 +111,9 @@ final class PacketMaker {
         options.number(code).counted(data);
     }
 
-    /** As a client would send it. */
+    /**
+ * Returns option data as a real client sends it: client subnet (8), cookie (10), padding (12), or else nothing.
+ */
     private static byte[] usual(int code, RandomGenerator random) {
         return switch (code) {
             case 8 ->

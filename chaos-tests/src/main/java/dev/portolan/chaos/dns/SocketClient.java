@@ -29,14 +29,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Sends packets over real sockets. What comes back is told apart by ids, which it chooses. */
+/**
+ * Sends fuzzed packets over real sockets and checks the responses, which it matches by message IDs that it assigns.
+ */
 final class SocketClient {
     private static final Logger log = LoggerFactory.getLogger(SocketClient.class);
 
-    /** What a server on this machine answers within, however busy it is. */
+    /**
+ * Long enough for a local server to respond even on a busy machine.
+ */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /** Over UDP, what has not come so long after the others is taken for lost. */
+    /**
+ * Outstanding UDP responses count as lost after this much silence.
+ */
     private static final Duration SILENCE = Duration.ofMillis(20);
 
     private static final int LONGEST_UDP = 65_507;
@@ -49,7 +55,9 @@ final class SocketClient {
         this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
-    /** What is wrong with the replies, of which some may be lost; empty when all is well. */
+    /**
+ * Sends the packets over UDP and returns the violations. Lost responses are tolerated.
+ */
     List<String> overUdp(List<byte[]> packets) throws IOException {
         List<byte[]> sent = numbered(packets);
         List<String> broken = new ArrayList<>();
@@ -83,7 +91,9 @@ final class SocketClient {
         return broken;
     }
 
-    /** The same over TCP, a few packets on each connection, the last with a length that lies. */
+    /**
+ * Sends the packets over TCP and returns the violations. Each connection carries one batch, followed by a frame that is shorter than its length prefix.
+ */
     List<String> overTcp(List<byte[]> packets) throws IOException {
         List<byte[]> sent = numbered(packets);
         List<String> broken = new ArrayList<>();
@@ -103,9 +113,9 @@ final class SocketClient {
                     broken(sent, Transport.TCP, reply).ifPresent(broken::add);
                 }
             } catch (SocketTimeoutException e) {
-                broken.add("a connection neither answered nor closed within " + PATIENCE);
+                broken.add("the server neither responded nor closed the connection within " + PATIENCE);
             } catch (EOFException | SocketException e) {
-                // Nonsense ends a connection.
+                // Expected: the server closes the connection after malformed input.
                 log.trace("event=chaos.dns.closed detail={}", e.toString());
             }
         }
@@ -115,14 +125,16 @@ final class SocketClient {
     private static Optional<String> broken(List<byte[]> sent, Transport transport, byte[] reply) {
         int id = reply.length < 2 ? sent.size() : MessageOutline.unsignedShort(reply, 0);
         if (id >= sent.size()) {
-            return Optional.of("a reply to nothing that was sent");
+            return Optional.of("a response whose ID matches no query");
         }
         byte[] packet = sent.get(id);
         return ReplyRules.broken(packet, transport, List.of(reply))
                 .map(what -> Findings.describe(what, transport, packet));
     }
 
-    /** With their place in the list as their id. */
+    /**
+ * Returns copies of the packets with their list index as message ID.
+ */
     private static List<byte[]> numbered(List<byte[]> packets) {
         List<byte[]> numbered = new ArrayList<>();
         for (byte[] packet : packets) {
@@ -136,7 +148,9 @@ final class SocketClient {
         return numbered;
     }
 
-    /** Whether a good query is answered well, over UDP and TCP; what is wrong if not. */
+    /**
+ * Sends a valid query over UDP and TCP, and returns a violation for each wrong response.
+ */
     List<String> good() throws IOException {
         List<String> broken = new ArrayList<>();
         for (boolean tcp : new boolean[] {false, true}) {
@@ -148,7 +162,7 @@ final class SocketClient {
                             && FuzzedServer.GOOD_ADDRESS.equals(
                                     address.getAddress().getHostAddress());
             if (!isRight) {
-                broken.add("a good query got this over " + (tcp ? "TCP" : "UDP") + ": " + reply);
+                broken.add("wrong response to a valid query over " + (tcp ? "TCP" : "UDP") + ": " + reply);
             }
         }
         return broken;
@@ -167,7 +181,7 @@ final class SocketClient {
                 return resolver.send(query);
             } catch (IOException e) {
                 if (attempt == ATTEMPTS) {
-                    throw new IOException("a good query got no answer", e);
+                    throw new IOException("no response to a valid query", e);
                 }
             }
         }

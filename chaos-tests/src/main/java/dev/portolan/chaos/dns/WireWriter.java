@@ -2,7 +2,9 @@ package dev.portolan.chaos.dns;
 
 import java.io.ByteArrayOutputStream;
 
-/** Writes the parts of a message without a check of what they are. */
+/**
+ * Writes DNS wire data without validation, so that it can build malformed messages.
+ */
 final class WireWriter {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
 
@@ -20,7 +22,9 @@ final class WireWriter {
         return this;
     }
 
-    /** With its length before it. */
+    /**
+ * Writes a 16-bit length followed by the bytes.
+ */
     WireWriter counted(byte[] value) {
         return number(value.length).raw(value);
     }

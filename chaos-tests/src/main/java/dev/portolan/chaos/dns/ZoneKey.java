@@ -11,7 +11,9 @@ import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 
-/** A new key to sign a zone with, in the files that {@code dnssec-keygen} would write. */
+/**
+ * Generates a zone signing key in the file format of {@code dnssec-keygen}.
+ */
 final class ZoneKey {
     private static final int NUMBER = 32;
 
@@ -38,7 +40,7 @@ final class ZoneKey {
                             + text(secret)
                             + "\n");
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has this curve", e);
+            throw new IllegalStateException("the JDK cannot generate a P-256 key", e);
         }
     }
 

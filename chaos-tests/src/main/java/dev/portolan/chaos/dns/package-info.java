@@ -1,6 +1,5 @@
 /**
- * Bad input for the name server, by seed: packets that are nearly queries, for a server that is
- * configured as in real life, and the rules that every reply must keep.
+ * Seeded fuzzing of the DNS server. Valid and malformed queries go to a server with a realistic configuration, and every response is checked against protocol invariants.
  */
 @NullMarked
 package dev.portolan.chaos.dns;

@@ -10,14 +10,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** A table of seeds, a line each, to which later runs add. */
+/**
+ * A TSV file with one row per fuzzing seed, to which later runs append.
+ */
 public final class FuzzResults {
     private final Path file;
     private final String header;
 
     /**
-     * @param columns the names of the figures in each line
-     */
+ * Creates a handle without touching the file.
+ * @param columns the names of the fuzzer's own numeric columns
+ */
     public FuzzResults(Path file, String... columns) {
         this.file = file;
         this.header = "seed\toutcome\t" + String.join("\t", columns) + "\tcommit\tfindings\n";
@@ -37,7 +40,9 @@ public final class FuzzResults {
         return seeds;
     }
 
-    /** Appends a line, with one figure for each column. */
+    /**
+ * Appends a row, with one value for each numeric column.
+ */
     public void add(long seed, String commit, List<String> findings, long... figures)
             throws IOException {
         if (file.getParent() != null) {

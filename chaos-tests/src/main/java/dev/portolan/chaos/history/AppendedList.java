@@ -5,16 +5,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A list that grows at its end. Every element is appended once at most, so that a list that is read
- * tells the order of all appends before it.
+ * The sequential model of an append-only list. Each element is appended at most once, so a read reveals the order of all earlier appends.
  */
 public final class AppendedList implements Model<List<String>, AppendedList.Action> {
-    /** What a client does with a list. */
+    /**
+ * An operation on the list, with its result.
+ */
     public sealed interface Action {
-        /** Adds an element at the end. */
+        /**
+ * Appends an element.
+ */
         record Append(String element) implements Action {}
 
-        /** Finds all elements. */
+        /**
+ * Reads all elements.
+ */
         record Read(List<String> found) implements Action {
             public Read {
                 found = List.copyOf(found);

@@ -7,12 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The calls and answers of a history in the order of time, as a doubly linked list from which an
- * operation can be lifted and put back at constant cost. A call comes before an answer of the same
- * instant, which leaves the two operations concurrent. A lost answer has no place in the list.
+ * The call and return events of a history in time order. The list is doubly linked, so that an operation can be removed ("lifted") and restored in constant time. A call sorts before a return with the same timestamp, which makes the two operations concurrent. An ambiguous operation has no return event.
  */
 final class EventList {
-    /** A call, or an answer. */
+    /**
+ * The call or the return of an operation.
+ */
     static final class Event {
         private final int operation;
         private final boolean call;
@@ -28,7 +28,9 @@ final class EventList {
             this.time = time;
         }
 
-        /** The place of the operation in the history. */
+        /**
+ * Returns the operation's index in the history.
+ */
         int operation() {
             return operation;
         }
@@ -37,12 +39,16 @@ final class EventList {
             return call;
         }
 
-        /** How many answers come before this one. */
+        /**
+ * Returns the number of return events before this return event.
+ */
         int rank() {
             return rank;
         }
 
-        /** Not to be asked of the end: the search stops at an answer before it. */
+        /**
+ * Returns the next event. Must not be called on the tail sentinel; the search stops at a return event before it.
+ */
         Event next() {
             if (next == null) {
                 throw new IllegalStateException("the search went past the end");
@@ -90,12 +96,16 @@ final class EventList {
         return returns > 0;
     }
 
-    /** The end, when everything is lifted. */
+    /**
+ * Returns the first remaining event, or the tail sentinel if all are lifted.
+ */
     Event first() {
         return head.next();
     }
 
-    /** Takes a call and its answer out. */
+    /**
+ * Removes a call and its return event.
+ */
     void lift(Event call) {
         unlink(call);
         if (call.answer != null) {
@@ -104,7 +114,9 @@ final class EventList {
         }
     }
 
-    /** Puts back the one that was lifted last. */
+    /**
+ * Restores an operation, which must be the most recently lifted one.
+ */
     void unlift(Event call) {
         if (call.answer != null) {
             link(call.answer);

@@ -9,12 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether a history of one object is linearizable. An operation whose answer was lost is
- * carried out at any time after its invocation, or never. The cost is bounded by {@code patience};
- * a history that needs more is {@link Verdict.Undecided}, which is not a pass.
- *
- * @param <S> the states of the model
- * @param <A> its actions
+ * Decides whether the history of one object is linearizable. An operation whose response was lost may take effect at any time after its invocation, or never. The search is bounded; a history that exceeds the bound is {@link Verdict.Undecided}, which is not a pass.
+ * @param <S> the model's state type
+ * @param <A> the model's action type
  */
 public final class LinearizabilityChecker<S, A> {
     /** Enough for a thousand operations of ten clients, in less than 200 MB. */
@@ -24,8 +21,9 @@ public final class LinearizabilityChecker<S, A> {
     private final long patience;
 
     /**
-     * @param patience at how many pairs of carried out operations and state to look at most
-     */
+ * Creates a checker.
+ * @param patience the maximum number of pairs of linearized operations and state to visit
+ */
     public LinearizabilityChecker(Model<S, A> model, long patience) {
         this.model = model;
         this.patience = patience;
@@ -39,12 +37,16 @@ public final class LinearizabilityChecker<S, A> {
         return new Search(history).run();
     }
 
-    /** What was carried out, and what it led to. */
+    /**
+ * A node of the search: the operations linearized so far and the resulting state.
+ */
     private record Seen(BitSet done, Object state) {}
 
     private record Choice<S>(EventList.Event call, S before) {}
 
-    /** One depth-first search for an order; used once. */
+    /**
+ * A depth-first search for a linearization. Each instance runs once.
+ */
     private final class Search {
         private final List<Operation<A>> history;
         private final EventList events;
@@ -71,7 +73,8 @@ public final class LinearizabilityChecker<S, A> {
                     at = carryOut(at) ? events.first() : at.next();
                     continue;
                 }
-                // An answer that nothing explains yet, and every call before it has been tried.
+                // Dead end: this operation returned without being linearized, and all earlier calls
+                // were tried.
                 note(at);
                 if (choices.isEmpty()) {
                     return new Verdict.NotLinearizable(explained, history.get(stuck));

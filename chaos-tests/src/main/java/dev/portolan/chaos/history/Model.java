@@ -3,15 +3,18 @@ package dev.portolan.chaos.history;
 import java.util.Optional;
 
 /**
- * What an object does when it is used by one client alone. Pure; states are values with equality.
- *
- * @param <S> what the object remembers
- * @param <A> what clients do, with what they were answered
+ * The sequential specification of an object, against which concurrent histories are checked. Implementations are pure, and states are values with equality.
+ * @param <S> the object's state
+ * @param <A> an operation together with its observed result
  */
 public interface Model<S, A> {
-    /** Before the first action. */
+    /**
+ * Returns the state before the first action.
+ */
     S initial();
 
-    /** The state after the action, or nothing when the object would have answered differently. */
+    /**
+ * Returns the state after the action, or empty if the action's result is impossible in the given state.
+ */
     Optional<S> step(S state, A action);
 }

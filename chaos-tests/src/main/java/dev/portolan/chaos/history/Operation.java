@@ -3,15 +3,12 @@ package dev.portolan.chaos.history;
 import java.util.OptionalLong;
 
 /**
- * One call of one client. The action says what was asked and, where there was an answer, what it
- * was; an action without an answer is what the call would have done had it taken effect.
- *
- * @param client who called; a name for people
- * @param action of the model
- * @param invoked when the call began, by a clock that all clients share
- * @param returned when it was answered; empty where the answer was lost, so that the call may have
- *     taken effect at any time since, or may still, or never
- * @param <A> the actions of one model
+ * One call of one client in a history.
+ * @param client the client's name, for reports
+ * @param action the request and its result; without a response, the result that the call has if it takes effect
+ * @param invoked the start time, on a clock that all clients share
+ * @param returned the time of the response; empty if the response was lost, in which case the call may take effect at any time after its start, or never
+ * @param <A> the model's action type
  */
 public record Operation<A>(String client, A action, long invoked, OptionalLong returned) {
     public Operation {
@@ -21,12 +18,16 @@ public record Operation<A>(String client, A action, long invoked, OptionalLong r
         }
     }
 
-    /** A call that was answered. */
+    /**
+ * Creates an operation that got a response.
+ */
     public static <A> Operation<A> answered(String client, A action, long invoked, long returned) {
         return new Operation<>(client, action, invoked, OptionalLong.of(returned));
     }
 
-    /** A call whose fate is not known. */
+    /**
+ * Creates an operation whose outcome is unknown.
+ */
     public static <A> Operation<A> ambiguous(String client, A action, long invoked) {
         return new Operation<>(client, action, invoked, OptionalLong.empty());
     }

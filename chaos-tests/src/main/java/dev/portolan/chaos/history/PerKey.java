@@ -5,12 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A history of many objects, checked one object at a time: it is linearizable when the history of
- * each of them is (Herlihy and Wing's locality; Horn and Kroening's P-compositionality), and that
- * costs the sum of the parts instead of their product.
- *
- * @param <S> the states of one object's model
- * @param <A> its actions
+ * Checks a history of many objects one key at a time. The history is linearizable if each object's history is (Herlihy and Wing's locality; Horn and Kroening's P-compositionality), so the cost is the sum of the parts instead of their product.
+ * @param <S> the state type of one object
+ * @param <A> the model's action type
  */
 public final class PerKey<S, A> {
     private final LinearizabilityChecker<S, A> checker;
@@ -19,7 +16,9 @@ public final class PerKey<S, A> {
         this.checker = checker;
     }
 
-    /** What is not linearizable, or not known to be, by key; empty when everything is. */
+    /**
+ * Returns the verdict for each key that is not linearizable or is undecided.
+ */
     public Map<String, Verdict> check(Map<String, List<Operation<A>>> histories) {
         Map<String, Verdict> anomalies = new TreeMap<>();
         histories.forEach((key, history) -> {

@@ -3,23 +3,27 @@ package dev.portolan.chaos.history;
 import java.util.Optional;
 
 /**
- * One value that can be read, written, and written only while it is a certain other one. Empty
- * stands for a register that was never written.
+ * The sequential model of a register with read, write and compare-and-set. The state is empty until the first write.
  */
 public final class Register implements Model<Optional<String>, Register.Action> {
-    /** What a client does with a register. */
+    /**
+ * An operation on the register, with its result.
+ */
     public sealed interface Action {
-        /** Writes, whatever is there. */
+        /**
+ * Writes a value unconditionally.
+ */
         record Write(String value) implements Action {}
 
-        /** Finds a value, or none. */
+        /**
+ * Reads the value, which is empty if the register was never written.
+ */
         record Read(Optional<String> found) implements Action {}
 
         /**
-         * Writes while the register has {@code expected}.
-         *
-         * @param swapped what the client was told; true where it was told nothing
-         */
+ * Writes a value if the register holds {@code expected}.
+ * @param swapped the reported result; true if the response was lost
+ */
         record CompareAndSet(Optional<String> expected, String value, boolean swapped)
                 implements Action {}
     }

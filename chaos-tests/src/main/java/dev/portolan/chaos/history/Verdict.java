@@ -1,24 +1,25 @@
 package dev.portolan.chaos.history;
 
-/** What a checker found out about a history. */
+/**
+ * The result of a linearizability check.
+ */
 public sealed interface Verdict {
-    /** There is an order of the operations that explains every answer. */
+    /**
+ * Some sequential order of the operations is consistent with every response.
+ */
     record Linearizable() implements Verdict {}
 
     /**
-     * There is no such order.
-     *
-     * @param explained the longest run of answered operations, by the time of their answers, that
-     *     an order explains
-     * @param stuck the operation that no order reaches behind that run
-     */
+ * No sequential order of the operations is consistent with every response.
+ * @param explained the length of the longest prefix of completed operations, ordered by return time, that can be linearized
+ * @param stuck the first operation after that prefix
+ */
     record NotLinearizable(int explained, Operation<?> stuck) implements Verdict {}
 
     /**
-     * The search was given up before it came to an end; nothing is known.
-     *
-     * @param looked at so many pairs of carried out operations and state
-     */
+ * The search reached its limit without a result.
+ * @param looked the number of visited pairs of linearized operations and state
+ */
     record Undecided(long looked) implements Verdict {}
 
     default boolean isLinearizable() {

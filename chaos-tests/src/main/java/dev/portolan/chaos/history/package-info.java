@@ -1,9 +1,5 @@
 /**
- * Whether what clients saw can be explained by one object that does one thing after another. Pure:
- * histories in, a {@link dev.portolan.chaos.history.Verdict} out. The search is that of Wing and
- * Gong ("Testing and Verifying Concurrent Objects", 1993) with the memory of Lowe ("Testing for
- * Linearizability", 2017): a set of operations that was carried out and the state that it led to
- * are never looked at twice.
+ * A linearizability checker, which takes a history of client operations and returns a {@link dev.portolan.chaos.history.Verdict}, without I/O. The search is Wing and Gong's ("Testing and Verifying Concurrent Objects", 1993) with Lowe's memoization ("Testing for Linearizability", 2017): each combination of linearized operations and resulting state is visited only once.
  */
 @NullMarked
 package dev.portolan.chaos.history;

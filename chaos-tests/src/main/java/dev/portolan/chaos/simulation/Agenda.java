@@ -5,7 +5,9 @@ import dev.portolan.model.simulation.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Virtual time as a date. For one thread. */
+/**
+ * The simulation's clock and timer queue: {@link VirtualTime} expressed as {@link Instant}s. Not thread-safe.
+ */
 final class Agenda {
     private final Instant start;
     private final VirtualTime time = new VirtualTime();
@@ -18,7 +20,9 @@ final class Agenda {
         return start.plusNanos(time.now());
     }
 
-    /** Notes something for a time; what lies in the past happens as soon as possible. */
+    /**
+ * Schedules a task. A time in the past means as soon as possible.
+ */
     void at(Instant date, Runnable what) {
         time.at(Duration.between(start, date).toNanos(), what);
     }
@@ -27,7 +31,9 @@ final class Agenda {
         time.in(delay.toNanos(), what);
     }
 
-    /** Lets everything happen that is due within a duration. */
+    /**
+ * Advances the clock and runs every task that becomes due.
+ */
     void pass(Duration duration) {
         time.pass(duration.toNanos());
     }

@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What must hold whatever happens, checked beside the system at every change, with sums of its own:
- * it uses neither the ledger of the store nor the filters of the scheduler. What must hold once all
- * is quiet is {@link RestChecks}' part.
+ * The safety invariants of placement, checked at every store change. The checks do their own accounting and use neither the store's capacity ledger nor the scheduler's filters. {@link RestChecks} checks the final state.
  */
 final class Checks {
     private final Readings readings;
@@ -36,7 +34,9 @@ final class Checks {
         return List.copyOf(violations);
     }
 
-    /** How many decisions have been written. */
+    /**
+ * Returns the number of placement decisions committed so far.
+ */
     int decisions() {
         return decisions;
     }
@@ -73,16 +73,19 @@ final class Checks {
     }
 
     /**
-     * @param stopped whether a ready pod was stopped
-     * @param ready how many are ready now in all members that answer
-     */
+ * Checks that scaling did not stop a workload's last ready pod.
+ * @param stopped whether a ready pod was stopped
+ * @param ready the number of ready pods left in all reachable members
+ */
     void onScaled(Placement placement, boolean stopped, int ready) {
         if (stopped && ready == 0 && placement.spec().replicas() > 0) {
             report("the last ready pod of " + placement.key() + " was stopped");
         }
     }
 
-    /** A share that has grown asks for no more than there is beside what the others claim. */
+    /**
+ * Checks that an increased reservation fits in the capacity that other placements have not claimed.
+ */
     private void checkRoom(
             Placement now,
             Optional<Placement> before,
@@ -97,7 +100,7 @@ final class Checks {
             if (asked.amount(resource) > had.amount(resource)
                     && asked.amount(resource) > free.amount(resource)) {
                 report(
-                        "%s reserves %s %s on %s, which has %s for it"
+                        "%s reserves %s %s on %s, which has only %s available"
                                 .formatted(
                                         now.key(),
                                         asked.display(resource),
@@ -108,15 +111,14 @@ final class Checks {
         }
     }
 
-    /** A share that has grown is where policy and taints let it, as things were when decided. */
+    /**
+ * Checks that policy, taints and readiness allowed new replicas on the cluster, at the revision that the decision was based on.
+ */
     private void checkAllowed(Placement now, ClusterReplicas share) {
         var based = states.floorEntry(now.spec().basedOn());
         if (based == null) {
             report(
-                    now.key()
-                            + " is based on revision "
-                            + now.spec().basedOn()
-                            + ", which never was");
+                    now.key() + " is based on revision " + now.spec().basedOn() + ", which never existed");
             return;
         }
         FederationState state = based.getValue();
@@ -124,11 +126,7 @@ final class Checks {
         Optional<MemberCluster> member = readings.member(state, share.cluster());
         if (policy.isEmpty() || member.isEmpty()) {
             report(
-                    now.key()
-                            + " was placed on "
-                            + share.cluster()
-                            + " without "
-                            + (policy.isEmpty() ? "a policy" : "there being that cluster"));
+                    now.key() + " was placed on " + share.cluster() + " without " + (policy.isEmpty() ? "a policy" : "a MemberCluster of that name"));
         } else if (!Policies.admits(policy.get(), member.get())) {
             report(
                     "%s grew on %s, which %s does not allow or whose taints %s it does not tolerate"
@@ -138,13 +136,14 @@ final class Checks {
                                     policy.get().display(),
                                     member.get().spec().taints()));
         } else if (!member.get().isReady()) {
-            report(now.key() + " grew on " + share.cluster() + ", which does not answer");
+            report(now.key() + " grew on " + share.cluster() + ", which is not ready");
         }
     }
 
     /**
-     * Allocatable − foreign − what the placements claim; without one of them, where it is given.
-     */
+ * Returns a cluster's allocatable resources minus the usage of unmanaged pods and the claims of placements.
+ * @param except a placement whose claim is not counted
+ */
     ResourceVector unclaimed(
             FederationState state, ClusterName cluster, Optional<ResourceKey> except) {
         ResourceVector free =

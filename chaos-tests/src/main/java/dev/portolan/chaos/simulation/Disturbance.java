@@ -2,7 +2,9 @@ package dev.portolan.chaos.simulation;
 
 import java.util.random.RandomGenerator;
 
-/** Whether a fault strikes here and now. Nothing strikes any more once it is over. */
+/**
+ * Decides at random whether a fault occurs at an injection point. No fault occurs after {@link #end}.
+ */
 final class Disturbance {
     private final Faults faults;
     private final RandomGenerator random;
@@ -21,6 +23,9 @@ final class Disturbance {
         return over;
     }
 
+/**
+ * Returns true with probability {@code 1 / oneIn} if this kind of fault is enabled.
+ */
     boolean strikes(Fault kind, int oneIn) {
         return !over && faults.has(kind) && random.nextInt(oneIn) == 0;
     }

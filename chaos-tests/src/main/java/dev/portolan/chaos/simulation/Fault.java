@@ -1,25 +1,47 @@
 package dev.portolan.chaos.simulation;
 
-/** One kind of thing that goes wrong. */
+/**
+ * A kind of fault that the simulation can inject.
+ */
 public enum Fault {
-    /** Members stop answering for a while; some lose all their pods. */
+    /**
+ * Member clusters become unreachable for a while, and some lose all their pods.
+ */
     MEMBERS_FAIL,
-    /** Nodes are lost and added, and other people's pods come and go. */
+    /**
+ * Nodes are removed and added, and unmanaged pods start and stop.
+ */
     CAPACITY_CHANGES,
-    /** Round trips between members change. */
+    /**
+ * Round-trip times between members change.
+ */
     LATENCY_CHANGES,
-    /** Operators taint clusters and take the taints away. */
+    /**
+ * Operators add and remove cluster taints.
+ */
     TAINTS_CHANGE,
-    /** Changes reach the loop late. */
+    /**
+ * Watch events reach the scheduling loop late.
+ */
     DELIVERY_LATE,
-    /** Changes reach the loop twice, the second time after newer ones. */
+    /**
+ * Watch events reach the scheduling loop twice, the second time possibly after newer ones.
+ */
     DELIVERY_REPEATED,
-    /** Requests are applied by the store a second time, later. */
+    /**
+ * The store receives a delayed duplicate of a request.
+ */
     REQUESTS_REPEATED,
-    /** Commits are refused without a reason that the loop could know. */
+    /**
+ * Commits are rejected for no reason that the scheduling loop can see.
+ */
     COMMITS_REFUSED,
-    /** The outcome of a commit is not heard, whether it took effect or not. */
+    /**
+ * A commit gets no response, and may or may not have taken effect.
+ */
     ANSWERS_LOST,
-    /** The leader is lost, and another begins from what is stored. */
+    /**
+ * The leader fails, and a new leader starts from the stored state.
+ */
     LEADER_CHANGES
 }

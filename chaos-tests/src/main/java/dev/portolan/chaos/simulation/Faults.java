@@ -3,7 +3,9 @@ package dev.portolan.chaos.simulation;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** What may go wrong in a simulation. How often, and when, its seed says. */
+/**
+ * The kinds of fault that may occur in a simulation. The seed determines when and how often they do.
+ */
 public record Faults(Set<Fault> kinds) {
     public Faults {
         kinds = Set.copyOf(kinds);

@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Members join, workloads are placed, members and nodes are lost and come back, and all the while
- * people change what they want. One member may stay lost.
+ * A scenario in which members join, workloads are placed, and members and nodes fail and recover, while users keep changing workloads and policies.
  */
 public final class JoinPlaceLoseRecover implements Scenario {
     private static final Duration JOINING = Duration.ofSeconds(30);
@@ -124,7 +123,7 @@ public final class JoinPlaceLoseRecover implements Scenario {
     }
 
     private static void fail(Simulation.World world, SimulatedMember member, boolean crashes) {
-        world.journal().note(member.name + (crashes ? " crashes" : " falls silent"));
+        world.journal().note(member.name + (crashes ? " crashes" : " becomes unreachable"));
         member.answers = false;
         member.silentSince = world.agenda().now();
         if (crashes) {
@@ -134,7 +133,7 @@ public final class JoinPlaceLoseRecover implements Scenario {
 
     private static void comeBack(Simulation.World world, SimulatedMember member) {
         if (!member.answers) {
-            world.journal().note(member.name + " comes back");
+            world.journal().note(member.name + " is reachable again");
             member.answers = true;
             member.silentSince = Instant.MAX;
         }
@@ -151,7 +150,7 @@ public final class JoinPlaceLoseRecover implements Scenario {
                 }
             }
             case 1 -> {
-                world.journal().note(member.name + " gets a node");
+                world.journal().note(member.name + " gains a node");
                 member.add(machine(2 + random.nextInt(7)));
             }
             default -> {
@@ -165,7 +164,7 @@ public final class JoinPlaceLoseRecover implements Scenario {
                                 cores,
                                 Map.of());
                 if (machine.free().plus(machine.foreign).covers(foreign)) {
-                    world.journal().note(member.name + " has other people's pods: " + cores);
+                    world.journal().note(member.name + " has unmanaged pods: " + cores);
                     machine.foreign = foreign;
                 }
             }
@@ -177,7 +176,9 @@ public final class JoinPlaceLoseRecover implements Scenario {
         world.fleet().writeSpec(member);
     }
 
-    /** All come back, but perhaps one. */
+    /**
+ * Stops injecting faults and reconnects the members. One run in three leaves the first member as it is.
+ */
     private static void recover(Simulation.World world) {
         world.disturbance().end();
         List<SimulatedMember> members = world.fleet().members();

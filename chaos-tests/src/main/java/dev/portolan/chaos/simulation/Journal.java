@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What has happened, a line each, with the time since the start. */
+/**
+ * The event log of one run: a line per event, prefixed with the virtual seconds since the start.
+ */
 final class Journal {
     private final Agenda agenda;
     private final Instant start;

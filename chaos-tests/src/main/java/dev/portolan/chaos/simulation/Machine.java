@@ -9,13 +9,17 @@ import java.util.List;
 
 /** One node of a simulated member and the pods that run on it. */
 final class Machine {
-    /** A pod of a template. */
+    /**
+ * A pod of a propagated workload.
+ */
     record Pod(ResourceKey template, ResourceVector request, Instant readyAt) {}
 
     final ResourceVector allocatable;
     final List<Pod> pods = new ArrayList<>();
 
-    /** What other people's pods use here. */
+    /**
+ * The resources used by pods that Portolan does not manage.
+ */
     ResourceVector foreign = ResourceVector.ZERO;
 
     Machine(ResourceVector allocatable) {

@@ -26,9 +26,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * One leader's placing loop and its driver in virtual time: changes arrive in order but late,
- * effects take time, and while they are carried out the loop waits for their answers, as the live
- * driver does.
+ * Drives one leader's scheduling loop in virtual time. Watch events arrive in order but delayed, and effects take time. As with the production driver, the loop waits while its effects are in flight.
  */
 final class PlacingNode {
     private static final int REFUSED_ONE_IN = 6;
@@ -66,7 +64,9 @@ final class PlacingNode {
         this.lastArrival = agenda.now();
     }
 
-    /** Begins from what is stored. */
+    /**
+ * Begins the term and starts the loop from the stored state.
+ */
     void start() {
         store.beginTerm(term);
         FederationState state = store.state();
@@ -78,7 +78,9 @@ final class PlacingNode {
         pump();
     }
 
-    /** Hears and says nothing from now on; what is on its way to the store gets there. */
+    /**
+ * Stops the loop. Requests that are already in flight still reach the store.
+ */
     void kill() {
         dead = true;
     }
@@ -181,14 +183,14 @@ final class PlacingNode {
         }
         PlanCommitter.Outcome outcome = store.commit(effect.commit());
         return lost
-                ? new Input.Failed(effect.commit().key(), "the answer was lost")
+                ? new Input.Failed(effect.commit().key(), "the response was lost")
                 : new Input.Answered(effect, outcome);
     }
 
     private Optional<Input> remove(Effect.Remove remove) {
         WriteOutcome outcome = store.write(Write.delete(remove.placement(), remove.expected()));
         return outcome instanceof WriteOutcome.Conflict
-                ? Optional.of(new Input.Failed(remove.placement(), "it has changed since"))
+                ? Optional.of(new Input.Failed(remove.placement(), "the placement was modified concurrently"))
                 : Optional.empty();
     }
 }

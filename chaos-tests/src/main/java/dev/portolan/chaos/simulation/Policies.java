@@ -13,11 +13,15 @@ import dev.portolan.model.resource.ResourceType;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** What policies mean, in the checks' own words. Pure. */
+/**
+ * The semantics of placement policies as pure functions for the invariant checks, implemented independently of the scheduler.
+ */
 final class Policies {
     private Policies() {}
 
-    /** The policy that is for an object: the highest priority, then the first by name. */
+    /**
+ * Returns the policy that applies to an object: the one with the highest priority, with ties broken by name.
+ */
     static Optional<PlacementPolicy> of(FederationState state, Document template) {
         return state.list(ResourceType.PLACEMENT_POLICIES, Namespace.NONE).stream()
                 .map(object -> PlacementPolicy.read(object.content()))
@@ -39,13 +43,17 @@ final class Policies {
                 placement.spec().workload().name());
     }
 
-    /** Whether new replicas may go to a member, room and readiness aside. */
+    /**
+ * Returns true if new replicas may be placed on a member, ignoring capacity and readiness.
+ */
     static boolean admits(PlacementPolicy policy, MemberCluster member) {
         return policy.spec().clusterAffinity().allows(member)
                 && member.spec().taints().stream().allMatch(taint -> tolerates(policy, taint));
     }
 
-    /** Whether replicas may stay on a member for ever, readiness aside. */
+    /**
+ * Returns true if replicas may stay on a member indefinitely, ignoring readiness.
+ */
     static boolean keeps(PlacementPolicy policy, MemberCluster member) {
         return policy.spec().clusterAffinity().allows(member)
                 && member.spec().taints().stream()

@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stored objects read as values of the model, each instance once: a simulation looks at the same
- * ones again and again. For one thread.
+ * A cache of parsed placements and member clusters, keyed by document identity, because a simulation reads the same objects many times. Not thread-safe.
  */
 final class Readings {
     private final IdentityHashMap<Document, Placement> placements = new IdentityHashMap<>();

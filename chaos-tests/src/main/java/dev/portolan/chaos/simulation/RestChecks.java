@@ -13,9 +13,7 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.util.Optional;
 
 /**
- * What must hold once nothing has happened for long: all that fits is placed, what has to leave has
- * left unless nothing else has room, and nothing is kept that nobody asks for. Room is counted on
- * the members themselves, not on what was reported of them.
+ * The liveness checks on the state after a long quiet period: every replica that fits is placed, replicas have left ineligible members unless no other member has capacity, and no placement is orphaned. Node capacity is read from the member models, not from their reported status.
  */
 final class RestChecks {
     private final FederationState state;
@@ -36,7 +34,7 @@ final class RestChecks {
         }
         for (Placement placement : readings.placements(state)) {
             if (Policies.of(state, placement).isEmpty()) {
-                checks.report(placement.key() + " is kept, though nothing asks for it");
+                checks.report(placement.key() + " still exists although its workload or policy is gone");
             }
         }
         for (SimulatedMember member : fleet.members()) {
@@ -74,7 +72,7 @@ final class RestChecks {
         if (placement.spec().replicas() != asked
                 || !placement.spec().policy().equals(policy.display())) {
             checks.report(
-                    "%s is for %d replicas under %s, asked for are %d under %s"
+                    "%s has %d replicas under %s, expected %d under %s"
                             .formatted(
                                     placement.key(),
                                     placement.spec().replicas(),
@@ -108,7 +106,7 @@ final class RestChecks {
             boolean wanted = divided ? wantsMore : share < placement.spec().replicas();
             if (wanted && open && admits(policy, member) && hasRoom(placement, member)) {
                 checks.report(
-                        "%s has %d of %d replicas placed and %d that should leave, though %s has room for one more: %s"
+                        "%s has %d of %d replicas placed and %d to evict, although %s has capacity for one more: %s"
                                 .formatted(
                                         placement.key(),
                                         kept,
@@ -119,7 +117,7 @@ final class RestChecks {
             }
         }
         if (!wantsMore && leaving > 0) {
-            checks.report(placement.key() + " is where it must not be, though placed elsewhere");
+            checks.report(placement.key() + " remains on an ineligible member although it is fully placed elsewhere");
         }
     }
 

@@ -1,9 +1,13 @@
 package dev.portolan.chaos.simulation;
 
-/** What happens in a simulation, over and above its faults. */
+/**
+ * The script of a simulation: the actions of users and members, to which faults are added.
+ */
 public interface Scenario {
     String name();
 
-    /** Lets it happen; afterwards the simulation comes to rest and is checked. */
+    /**
+ * Runs the script. Afterwards the simulation settles and its final state is checked.
+ */
     void play(Simulation.World world);
 }

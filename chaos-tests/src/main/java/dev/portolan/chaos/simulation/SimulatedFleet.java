@@ -31,11 +31,12 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * All members, what they are sent by the placements in force, and what is reported of them: members
- * before placements, as the live reporter has it.
+ * A model of all member clusters, which applies the committed placements to them and writes their status back. As in production, member status is written before placement status.
  */
 final class SimulatedFleet {
-    /** For how long a member may be silent before it counts as not ready. */
+    /**
+ * The time after which an unreachable member is reported as not ready.
+ */
     static final Duration SILENCE = Duration.ofSeconds(15);
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(100);
@@ -61,7 +62,9 @@ final class SimulatedFleet {
         this.random = random;
     }
 
-    /** Begins to look at the members, again and again. */
+    /**
+ * Starts applying placements and reporting status at random intervals.
+ */
     void start() {
         agenda.after(
                 Duration.ofMillis(500 + random.nextInt(2_000)),
@@ -85,7 +88,9 @@ final class SimulatedFleet {
         writeSpec(member);
     }
 
-    /** Writes what the operator says of a member: its taints. */
+    /**
+ * Writes a member's MemberCluster spec, including its taints, as an operator would.
+ */
     void writeSpec(SimulatedMember member) {
         ResourceKey key = MemberCluster.key(member.name);
         ObjectNode root =
@@ -176,7 +181,7 @@ final class SimulatedFleet {
             boolean lost = !now.isBefore(member.silentSince.plus(SILENCE));
             Condition unknown =
                     new Condition(
-                            MemberCluster.READY, "Unknown", "HeartbeatLost", "it is silent", now);
+                            MemberCluster.READY, "Unknown", "HeartbeatLost", "the member is unreachable", now);
             return lost
                     ? new MemberCluster.Status(
                             unknown.mergeInto(before.conditions()),
@@ -190,7 +195,7 @@ final class SimulatedFleet {
                             before.heartbeat())
                     : before;
         }
-        Condition ready = Condition.of(MemberCluster.READY, true, "Answers", "it answers", now);
+        Condition ready = Condition.of(MemberCluster.READY, true, "Answers", "the member is reachable", now);
         boolean due = before.heartbeat().map(at -> !now.isBefore(at.plus(HEARTBEAT))).orElse(true);
         return new MemberCluster.Status(
                 ready.mergeInto(before.conditions()),
@@ -242,7 +247,7 @@ final class SimulatedFleet {
                                 0,
                                 before.map(Placement.ClusterStatus::observed)
                                         .orElse(ResourceVector.ZERO),
-                                "the member does not answer"));
+                                "the member is unreachable"));
             }
         }
         return clusters;

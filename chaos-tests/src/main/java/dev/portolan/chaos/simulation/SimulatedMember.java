@@ -20,8 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A member as far as placing sees it: nodes with pods that start after a moment, first fit, and
- * that wait where none has the room.
+ * A model of a member cluster, reduced to the parts that affect placement. Pods are assigned to nodes first-fit and become ready after a short delay. A pod stays pending while no node has capacity.
  */
 final class SimulatedMember {
     static final List<String> PROVIDERS = List.of("aws", "azure", "onprem");
@@ -35,7 +34,9 @@ final class SimulatedMember {
     List<Taint> taints = List.of();
     boolean answers = true;
 
-    /** Since when it has not answered. */
+    /**
+ * The start of the current outage, or {@link Instant#MAX} while the member is reachable.
+ */
     Instant silentSince = Instant.MAX;
 
     private final Map<ResourceKey, Integer> scales = new TreeMap<>();
@@ -46,7 +47,9 @@ final class SimulatedMember {
         this.provider = provider;
     }
 
-    /** Every template that it has been sent. */
+    /**
+ * Returns the keys of all workloads propagated to this member.
+ */
     Set<ResourceKey> templates() {
         return Set.copyOf(scales.keySet());
     }
@@ -62,14 +65,18 @@ final class SimulatedMember {
         return (int) pods(template).filter(pod -> !pod.readyAt().isAfter(now)).count();
     }
 
-    /** What the pods of a template use. */
+    /**
+ * Returns the total requests of a workload's pods.
+ */
     ResourceVector observed(ResourceKey template) {
         return pods(template)
                 .map(Machine.Pod::request)
                 .reduce(ResourceVector.ZERO, ResourceVector::plus);
     }
 
-    /** Scales a template, and starts or stops pods as far as there is room. */
+    /**
+ * Sets a workload's replica count, stops surplus pods, and starts as many missing pods as fit.
+ */
     void scale(ResourceKey template, int replicas, ResourceVector request, Instant now) {
         scales.put(template, replicas);
         int running = (int) pods(template).count();
@@ -89,7 +96,9 @@ final class SimulatedMember {
         machines.forEach(machine -> machine.pods.removeIf(pod -> pod.template().equals(template)));
     }
 
-    /** All is lost; it begins anew, without anything. */
+    /**
+ * Drops all workloads and pods.
+ */
     void crash() {
         scales.clear();
         machines.forEach(machine -> machine.pods.clear());
@@ -101,13 +110,14 @@ final class SimulatedMember {
                 .reduce(ResourceVector.ZERO, ResourceVector::plus);
     }
 
-    /** Adds a node. */
     void add(ResourceVector allocatable) {
         machines.add(new Machine(allocatable));
         mostOffered = mostOffered.max(allocatable());
     }
 
-    /** The most that it has ever had, each resource by itself. */
+    /**
+ * Returns the largest allocatable amount that the member ever had, for each resource.
+ */
     ResourceVector mostOffered() {
         return mostOffered;
     }
@@ -143,7 +153,9 @@ final class SimulatedMember {
                 .filter(pod -> pod.template().equals(template));
     }
 
-    /** One that is not ready yet before one that is, as a ReplicaSet has it. */
+    /**
+ * Stops the newest pod, so that unready pods go before ready ones, as in a ReplicaSet.
+ */
     private void stopOne(ResourceKey template) {
         Machine.Pod youngest =
                 pods(template).max(Comparator.comparing(Machine.Pod::readyAt)).orElseThrow();

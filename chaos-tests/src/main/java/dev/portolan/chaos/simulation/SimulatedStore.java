@@ -24,8 +24,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The real state machine behind requests that may come twice. Every change is journaled, and shown
- * to the checks before anybody else sees it.
+ * The real state machine without Raft, with optional duplication of requests. Every change is traced and passed to the invariant checks before listeners see it.
  */
 final class SimulatedStore {
     private static final int HISTORY = 200_000;
@@ -42,12 +41,15 @@ final class SimulatedStore {
             FederationState.empty(Limits.INITIAL.withHistoryChanges(HISTORY));
     private long sequence;
 
-    /** A change of one object and the state after the command that it belongs to. */
+    /**
+ * A change of one object, and the state after the command that caused it.
+ */
     record Change(WatchEvent event, FederationState after) {}
 
     /**
-     * @param checkingRoom whether plans are checked against the room; without it a store is broken
-     */
+ * Creates an empty store.
+ * @param checkingRoom whether commits are checked against capacity; false makes the store faulty on purpose
+ */
     SimulatedStore(
             Agenda agenda,
             Journal journal,

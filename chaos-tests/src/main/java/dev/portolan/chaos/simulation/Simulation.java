@@ -10,13 +10,14 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * One run of one scenario from one seed: plays it, lets it come to rest, and checks. One thread, no
- * clock, no disk; equal arguments give equal outcomes.
+ * Runs a scenario from a seed, lets the system settle, and checks the invariants. A run uses one thread and no real clock or disk, so the same arguments give the same outcome.
  */
 public final class Simulation {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-    /** Longer than anything that is waited for: tolerations, retries, heartbeats. */
+    /**
+ * Longer than every timer in the system: tolerations, retries and heartbeats.
+ */
     private static final Duration REST = Duration.ofMinutes(6);
 
     private final PlacementDecider decider;
@@ -28,9 +29,9 @@ public final class Simulation {
     }
 
     /**
-     * @param checkingRoom whether the store checks plans against the room; false breaks it, to see
-     *     that the checks find it out
-     */
+ * Creates a simulation.
+ * @param checkingRoom whether the store checks commits against capacity; tests pass false to show that the invariant checks detect overcommitment
+ */
     Simulation(PlacementDecider decider, Faults faults, boolean checkingRoom) {
         this.decider = decider;
         this.faults = faults;
@@ -38,12 +39,11 @@ public final class Simulation {
     }
 
     /**
-     * What has become of a run.
-     *
-     * @param decisions how many were written
-     * @param violations what was broken, in words; empty where all held
-     * @param history all that happened, a line each, in its order
-     */
+ * The result of one run.
+ * @param decisions the number of committed placement decisions
+ * @param violations a message for each violated invariant
+ * @param history the trace of all events, in order
+ */
     public record Outcome(
             String scenario,
             long seed,
@@ -65,7 +65,7 @@ public final class Simulation {
         world.agenda.pass(REST);
         if (world.checks.decisions() > before) {
             world.checks.report(
-                    "placing does not come to rest: %d decisions in quiet time"
+                    "placement does not converge: %d decisions in the quiet period"
                             .formatted(world.checks.decisions() - before));
         }
         new RestChecks(world.store.state(), world.fleet, world.readings, world.checks).check();
@@ -77,7 +77,9 @@ public final class Simulation {
                 world.journal.lines());
     }
 
-    /** All parts of one run, as a scenario finds them. */
+    /**
+ * The components of one run, on which a scenario acts.
+ */
     public final class World {
         private final RandomGenerator random;
         private final Agenda agenda = new Agenda(START);
@@ -137,7 +139,9 @@ public final class Simulation {
             return users;
         }
 
-        /** The leader is lost; another begins from what is stored. */
+        /**
+ * Kills the leader and starts a new one from the stored state.
+ */
         void changeLeader() {
             journal.note("the leader of term " + term + " is lost");
             leader.kill();

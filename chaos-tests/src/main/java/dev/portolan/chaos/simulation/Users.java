@@ -28,7 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** People who create, change and delete workloads and policies as they like. */
+/**
+ * A model of users who create, change and delete workloads and policies at random.
+ */
 final class Users {
     static final String TAINT = "reserved";
 
@@ -50,7 +52,6 @@ final class Users {
         this.random = random;
     }
 
-    /** One change by somebody. */
     void act(List<ClusterName> clusters) {
         int dice = random.nextInt(10);
         if (dice < 3) {
@@ -73,7 +74,9 @@ final class Users {
                 .ifPresent(object -> store.write(Write.delete(key, object.revision())));
     }
 
-    /** A workload keeps the request that it was born with; its replicas and its group change. */
+    /**
+ * Returns a new version of a Deployment. Its resource requests depend only on its number, while its replicas and group label vary.
+ */
     private Document deployment(int number) {
         String name = "w" + number;
         int cpu = 250 * (1 + (number * 7) % 9);

@@ -1,7 +1,5 @@
 /**
- * The whole system in one thread and in virtual time: the real state machine, the real placing loop
- * and the real scheduler among simulated members, under faults that a seed chooses. Equal seeds
- * give equal histories.
+ * Deterministic simulation of placement, on one thread and in virtual time. The real state machine, scheduling loop and scheduler run against modelled member clusters under seeded faults. The same seed always gives the same history.
  */
 @NullMarked
 package dev.portolan.chaos.simulation;

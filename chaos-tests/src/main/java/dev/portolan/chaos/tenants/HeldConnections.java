@@ -25,8 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The attacks that hold connections open: watches that nobody reads, and unfinished headers. For
- * one thread.
+ * The attacks that hold connections open: unread watches and incomplete request headers. Not thread-safe.
  */
 final class HeldConnections implements AutoCloseable {
     private static final int WATCHES = 1_000;
@@ -84,8 +83,8 @@ final class HeldConnections implements AutoCloseable {
     }
 
     /**
-     * Sends half a header, and checks that the server has closed the old connections that did so.
-     */
+ * Sends an incomplete header on a new connection, and checks that the server has closed such connections that are older than {@link #MAX_HEADER_TIME}.
+ */
     void sendHalfHeader(int port) throws IOException {
         Socket socket =
                 federation
@@ -99,7 +98,7 @@ final class HeldConnections implements AutoCloseable {
                 > MAX_HEADER_TIME.toNanos()) {
             if (isOpen(halfHeaders.remove().socket())) {
                 throw new IllegalStateException(
-                        "still open after " + MAX_HEADER_TIME.toSeconds() + " s");
+                        "a connection with an incomplete header is still open after " + MAX_HEADER_TIME.toSeconds() + " s");
             }
         }
     }

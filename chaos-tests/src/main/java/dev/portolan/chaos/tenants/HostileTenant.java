@@ -17,9 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Runs every attack in a loop without pauses, on its own thread, and checks each answer. A
- * throttled request is repeated until the server has judged it, so 429 never passes for a defence
- * against the input itself.
+ * The attacking tenant. Runs every attack in a loop without pauses, on its own thread, and checks each response. A throttled request is retried until the server processes it, so a 429 never counts as a defence against the input itself.
  */
 final class HostileTenant implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostileTenant.class);
@@ -111,7 +109,7 @@ final class HostileTenant implements AutoCloseable {
                                         TenantObject.deployment(
                                                 ATTACKER, "exponent", "1e999999999", "1"))
                                 .expect(400, 422));
-        attack("half a header", () -> connections.sendHalfHeader(federation.apiPort(round)));
+        attack("incomplete header", () -> connections.sendHalfHeader(federation.apiPort(round)));
         attack(
                 "Secret that is not base64",
                 () ->
@@ -163,7 +161,9 @@ final class HostileTenant implements AutoCloseable {
         attack("gRPC ListNodes", this::listNodes);
     }
 
-    /** The first round always runs to its end, so that a short run checks every input too. */
+    /**
+ * Runs one attack and reports an unexpected outcome. The first round always completes, so that even a short run tries every attack.
+ */
     private void attack(String name, Attack attack) throws InterruptedException {
         if (stopping && round > 0) {
             return;
@@ -205,7 +205,9 @@ final class HostileTenant implements AutoCloseable {
         client.delete(large.path()).expect(200);
     }
 
-    /** The largest workloads that admission accepts reach the placement loop. */
+    /**
+ * Checks that admission rejects oversized workloads, then sends the scheduling loop a backlog of the largest accepted ones.
+ */
     private void hugeWorkloads() throws IOException, InterruptedException {
         var overflowing = TenantObject.deployment(ATTACKER, "overflow", "100000", "9e15");
         client.create(overflowing).expect(422).saying("cpu must be between");
@@ -236,7 +238,8 @@ final class HostileTenant implements AutoCloseable {
     }
 
     private void listNodes() throws IOException, InterruptedException {
-        // The accomplice has no more rights to nodes, and is not throttled.
+        // Call as the accomplice, who also lacks permission to list nodes but is not being
+        // throttled.
         String status =
                 federation
                         .client(ACCOMPLICE)

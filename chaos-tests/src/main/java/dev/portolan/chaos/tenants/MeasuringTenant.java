@@ -11,9 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The well-behaved tenant. Five times a second it updates a ConfigMap, then creates a Deployment,
- * waits for its Placement and deletes it. It never retries. A late round counts from the time it
- * was due, so a stall is not hidden as one sample.
+ * The well-behaved tenant. Five times a second it updates a ConfigMap, then creates a Deployment, waits for its Placement and deletes it. It never retries. Write latency is measured from the time the round was due, to avoid coordinated omission.
  */
 final class MeasuringTenant {
     static final Duration INTERVAL = Duration.ofMillis(200);

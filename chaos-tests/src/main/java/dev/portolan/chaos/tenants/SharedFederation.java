@@ -115,12 +115,14 @@ final class SharedFederation implements AutoCloseable {
         return grpcPorts.get(turn % NODES);
     }
 
-    /** Returns a message for each daemon that has ended. */
+    /**
+ * Returns a message for each daemon that has exited.
+ */
     List<String> endedNodes() {
         return IntStream.range(0, daemons.size())
                 .filter(node -> !daemons.get(node).isAlive())
                 .mapToObj(node ->
-                        "node n%d ended with code %d"
+                        "node n%d exited with code %d"
                                 .formatted(node, daemons.get(node).exitValue()))
                 .toList();
     }

@@ -15,11 +15,15 @@ import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 
-/** One user's client, which sends its requests to the nodes in turn. For one thread. */
+/**
+ * One user's API client, which sends its requests to the nodes round-robin. Not thread-safe.
+ */
 final class TenantClient implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Far shorter than any Retry-After, as an attacker would choose it. */
+    /**
+ * Far shorter than any Retry-After, which an attacker would ignore.
+ */
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     private static final Duration MAX_THROTTLING = Duration.ofMinutes(2);
@@ -111,9 +115,8 @@ final class TenantClient implements AutoCloseable {
     }
 
     /**
-     * Watches a collection from a revision until a line contains {@code words}, for at most {@link
-     * #TIMEOUT}.
-     */
+ * Watches a collection from a revision until a line contains {@code text}, for at most {@link #TIMEOUT}.
+ */
     void watchUntil(String collection, String revision, String words)
             throws IOException, InterruptedException {
         String path =
@@ -122,7 +125,7 @@ final class TenantClient implements AutoCloseable {
                         + TIMEOUT.toSeconds()
                         + "&resourceVersion="
                         + revision;
-        // The node of the previous request is the one that certainly has the revision.
+        // Use the node of the previous request, which is certain to have the revision.
         var response =
                 http.send(
                         request(ports.get(requests % ports.size()), path).build(),

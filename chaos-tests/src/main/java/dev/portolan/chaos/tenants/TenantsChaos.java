@@ -27,8 +27,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "tenants",
         description =
-                "One tenant attacks three daemons; exit code 1 if a node ends, an attack succeeds,"
-                        + " or another tenant suffers.")
+                "One tenant attacks three daemons; exit code 1 if a node exits, an attack succeeds, or another tenant is affected.")
 public final class TenantsChaos implements Callable<Integer> {
     private static final String HEADER =
             "outcome\tseconds\tattacks\tthrottled\tquiet_samples\tattack_samples"
@@ -51,7 +50,7 @@ public final class TenantsChaos implements Callable<Integer> {
 
     @Option(
             names = "--keep",
-            description = "The folder in which logs and disks stay after a failure.")
+            description = "The directory that keeps logs and data after a failure.")
     private Path keep = Path.of("chaos-tests", "target", "chaos");
 
     private final Set<String> findings = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -109,8 +108,7 @@ public final class TenantsChaos implements Callable<Integer> {
         attacker.runs().forEach((name, count) -> print("%6d x %s".formatted(count, name)));
         if (quiet.writeP99Millis() > MeasuringTenant.INTERVAL.toMillis()) {
             findings.add(
-                    "the quiet phase fell behind its pace, so it is no baseline; run longer, on an"
-                            + " idle machine");
+                    "the quiet phase missed its request rate and is not a valid baseline; run longer, on an idle machine");
         }
         compare("write", quiet.writeP99Millis(), attacked.writeP99Millis());
         compare("placement", quiet.placementP99Millis(), attacked.placementP99Millis());

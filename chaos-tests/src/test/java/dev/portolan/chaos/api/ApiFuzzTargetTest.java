@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.util.Random;
 
 class ApiFuzzTargetTest {
-    /** The short form, without coverage guidance. The target throws for a finding. */
+    /**
+ * A short run without coverage guidance. The target throws if it finds a bug.
+ */
     @Test
     void findsNothingWithRandomInputs() throws IOException {
         ApiFuzzTarget.fuzzerInitialize();

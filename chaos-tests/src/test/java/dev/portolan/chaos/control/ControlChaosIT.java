@@ -20,8 +20,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The short form: two power cuts, four faults, two deposed leaders. The long one is {@code portolan
- * chaos control}.
+ * A short version of {@code portolan chaos control}: two power cuts, two deposed leaders and four other faults.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class ControlChaosIT {

@@ -15,7 +15,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 
-/** Node 1 echoes what node 2 sends. */
+/**
+ * Tests the proxies with an echo server as node 1 and its client as node 2.
+ */
 class LinksIT {
     private static final int MILLIS = 300;
 

@@ -76,7 +76,7 @@ class VerificationTest {
         assertThat(anomalies(content))
                 .singleElement()
                 .asString()
-                .startsWith("revisions do not follow time (1)");
+                .startsWith("revisions violate real-time order (1)");
     }
 
     @Test
@@ -84,7 +84,7 @@ class VerificationTest {
         notes.register(
                 "client",
                 "register-0",
-                new Read(Optional.of("nobody wrote it")),
+                new Read(Optional.of("never written")),
                 0,
                 OptionalLong.of(1));
 

@@ -1,5 +1,5 @@
 /**
- * The short form of the rounds against the control store, and proof that they find what is broken.
+ * Short fault injection runs against the control store, and tests of the harness itself.
  */
 @NullMarked
 package dev.portolan.chaos.control;

@@ -25,7 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The preloaded library by itself: a process uses a disk and dies, and the power goes. */
+/**
+ * Tests the preloaded library in isolation: a child process changes files and exits, and the test then cuts the power.
+ */
 class DiskIT {
     private static final PowerCut WORST = PowerCut.losingAll(Names.SYNCED_WITH_DIRECTORY);
     private static final PowerCut JOURNALED = PowerCut.losingAll(Names.SYNCED_WITH_ANYTHING);

@@ -12,8 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 
 /**
- * A process that does to files what it is told, one word after another, and dies without closing
- * anything.
+ * The child process of {@link DiskIT}. Runs one file operation per argument, such as {@code write a 0 text}, and then halts without cleanup.
  */
 final class DiskUser {
     private DiskUser() {}

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The short form: the long one is {@code portolan chaos dns}. */
+/**
+ * A short version of {@code portolan chaos dns}.
+ */
 class FuzzedServerIT {
     private static final int PACKETS = 30_000;
 
@@ -30,7 +32,7 @@ class FuzzedServerIT {
     private static void note(FuzzRound.Result result) throws IOException {
         Files.writeString(
                 Files.createDirectories(Path.of("target", "summary")).resolve("dns-fuzzed.txt"),
-                "dns seed %d: %d spoiled packets, %d replies, %d findings%n"
+                "dns seed %d: %d fuzzed packets, %d responses, %d findings%n"
                         .formatted(
                                 result.seed(),
                                 result.packets(),

@@ -11,7 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Each rule finds the one thing that is wrong with a reply. */
+/**
+ * Tests each invariant with a response that has a single defect.
+ */
 class ReplyRulesTest {
     private static final byte[] QUERY = hex("1234 0100 0001 0000 0000 0000 0161 00 0001 0001");
     private static final byte[] REPLY = hex("1234 8100 0001 0000 0000 0000 0161 00 0001 0001");
@@ -26,15 +28,15 @@ class ReplyRulesTest {
     @CsvSource(
             textBlock =
                     """
-                    1235 8100 0001 0000 0000 0000 0161 00 0001 0001, another id
-                    1234 0100 0001 0000 0000 0000 0161 00 0001 0001, not that of a reply
-                    1234 8900 0001 0000 0000 0000 0161 00 0001 0001, not that of a reply
-                    1234 8100 0001 0000 0000 0000 0141 00 0001 0001, another question
-                    1234 8100 0001 0000 0000 0000 0161 00 0001 0001 00, does not count
-                    1234 8100 0001 0001 0000 0000 0161 00 0001 0001, does not count
+                    1235 8100 0001 0000 0000 0000 0161 00 0001 0001, different ID
+                    1234 0100 0001 0000 0000 0000 0161 00 0001 0001, QR bit or opcode
+                    1234 8900 0001 0000 0000 0000 0161 00 0001 0001, QR bit or opcode
+                    1234 8100 0001 0000 0000 0000 0141 00 0001 0001, different question
+                    1234 8100 0001 0000 0000 0000 0161 00 0001 0001 00, section counts
+                    1234 8100 0001 0001 0000 0000 0161 00 0001 0001, section counts
                     1234 8100 0001 0000 0000 0000 c00c 0001 0001, cannot be decoded
                     1234 8100 0000 0000 0000 0001 00 0029 04d0 00000000 0000, no question
-                    1234 8100 0001 0000 0000 0001 0161 00 0001 0001 00 0029 04d0 00000000 0000, an OPT record
+                    1234 8100 0001 0000 0000 0001 0161 00 0001 0001 00 0029 04d0 00000000 0000, unsolicited OPT
                     """)
     void findsWhatIsWrong(String reply, String found) {
         assertThat(ReplyRules.broken(QUERY, Transport.UDP, List.of(hex(reply))))
@@ -60,7 +62,9 @@ class ReplyRulesTest {
         assertThat(ReplyRules.broken(asking, Transport.UDP, List.of(longReply))).isEmpty();
     }
 
-    /** The good reply with one record of a type that nobody knows. */
+    /**
+ * Returns the valid response with one added record of an unknown type.
+ */
     private static byte[] withText(int length) {
         byte[] header = REPLY.clone();
         header[7] = 1;

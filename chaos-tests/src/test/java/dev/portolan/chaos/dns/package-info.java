@@ -1,4 +1,6 @@
-/** The short form of the bad input for the name server, and proof that it finds what is broken. */
+/**
+ * A short DNS fuzzing run, and tests that the response checks detect violations.
+ */
 @NullMarked
 package dev.portolan.chaos.dns;
 

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 /**
- * One annotation adopts what a lost control cluster left behind. The test writes those objects
- * itself, since the shared control cluster has to survive.
+ * Tests that an annotation on a member cluster adopts the workloads that a lost control cluster left there. The test creates those objects itself, because other tests share the control cluster.
  */
 @EndToEnd
 class AdoptionIT {

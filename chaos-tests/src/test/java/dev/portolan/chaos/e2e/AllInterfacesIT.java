@@ -18,7 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** kubectl, gRPC and DNS together, while first the leader and then a member lose power. */
+/**
+ * Tests kubectl, gRPC and DNS together, while first the leader and then a member cluster lose power.
+ */
 @EndToEnd
 class AllInterfacesIT {
     private static final String NAMESPACE = "all-interfaces";
@@ -120,7 +122,7 @@ class AllInterfacesIT {
         eventually(() -> assertThat(readyReplicas("alpha") + readyReplicas("gamma")).isEqualTo(3));
 
         control.run("delete", "deployment/shop", "--wait=false");
-        assertThat(program.waitFor(Duration.ofMinutes(1))).as("the program ends").isTrue();
+        assertThat(program.waitFor(Duration.ofMinutes(1))).as("the gRPC client exits").isTrue();
         assertThat(Files.readAllLines(output))
                 .endsWith("removed")
                 .filteredOn(line -> line.startsWith("revision"))
@@ -142,7 +144,9 @@ class AllInterfacesIT {
                 .orElseThrow();
     }
 
-    /** The program connects to the leader first, so the leader's end breaks its watch. */
+    /**
+ * Starts {@link PlaceAndWatch}. The client connects to the leader first, so losing the leader breaks its watch.
+ */
     private Process startProgram(Path output, int leader, List<Integer> others) throws IOException {
         Path data = federation.controlKubeconfig(1).getParent();
         List<String> command =
@@ -167,7 +171,9 @@ class AllInterfacesIT {
         return program;
     }
 
-    /** The lab has no load balancer controller. kube-proxy serves a node address in its place. */
+    /**
+ * Sets and returns the Service's load balancer address. The lab has no load balancer controller, so this uses a node address, which kube-proxy serves.
+ */
     private String provideLoadBalancer(String name) {
         Kubectl member = federation.member(name).in(NAMESPACE);
         String address =

@@ -13,7 +13,9 @@ import java.util.List;
 record CommandResult(List<String> command, int exit, String out, String err) {
     private static final Duration DEADLINE = Duration.ofMinutes(8);
 
-    /** Runs a command with {@code input} as its standard input, and waits for its end. */
+    /**
+ * Runs a command with {@code input} as its standard input, and waits for it to exit.
+ */
     static CommandResult of(List<String> command, String input) {
         try {
             Path in = Files.writeString(Files.createTempFile("e2e", ".in"), input);
@@ -27,7 +29,7 @@ record CommandResult(List<String> command, int exit, String out, String err) {
             builder.environment().put("PORTOLAN_BUILD", "never");
             Process process = builder.start();
             try {
-                assertThat(process.waitFor(DEADLINE)).as("%s ends in time", command).isTrue();
+                assertThat(process.waitFor(DEADLINE)).as("%s exits in time", command).isTrue();
                 return new CommandResult(
                         command, process.exitValue(), Files.readString(out), Files.readString(err));
             } finally {

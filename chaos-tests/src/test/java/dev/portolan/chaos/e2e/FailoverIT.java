@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** Six replicas on three members, under a policy that fails over without delay. */
+/**
+ * Tests when replicas fail over and when they stay, with six replicas on three members and a policy that fails over without delay.
+ */
 @EndToEnd
 class FailoverIT {
 

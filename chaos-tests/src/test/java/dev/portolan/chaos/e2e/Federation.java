@@ -31,7 +31,9 @@ import java.util.stream.Stream;
 final class Federation implements AutoCloseable {
     static final List<String> MEMBERS = List.of("alpha", "beta", "gamma");
 
-    /** The checkout. Tests run in their module's folder. */
+    /**
+ * The repository root. Tests run in their module's directory.
+ */
     static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     /** Settings that declare a member lost sooner than the defaults, to keep the tests short. */
@@ -107,7 +109,9 @@ final class Federation implements AutoCloseable {
         return read(nodeFolder(node).resolve("log"));
     }
 
-    /** Runs the command line against the first control node. */
+    /**
+ * Runs the {@code portolan} CLI against the first control node.
+ */
     CommandResult portolan(String... arguments) {
         List<String> command = new ArrayList<>(List.of("shell", "portolan"));
         command.addAll(List.of(arguments));
@@ -123,7 +127,9 @@ final class Federation implements AutoCloseable {
         return script(List.of(arguments)).success();
     }
 
-    /** Runs {@code portolan join} for a member, with the lab's options and further ones. */
+    /**
+ * Runs {@code portolan join} for a member, with the lab's options plus the given ones.
+ */
     CommandResult join(String member, String... options) {
         List<String> command = new ArrayList<>(List.of("join", member));
         command.addAll(List.of(options));

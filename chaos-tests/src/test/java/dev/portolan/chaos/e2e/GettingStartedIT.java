@@ -6,7 +6,9 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 
-/** The story of {@code docs/getting-started.md}, from joined clusters on. */
+/**
+ * Runs the steps of the getting-started guide that follow the joining of the clusters.
+ */
 @EndToEnd
 class GettingStartedIT {
     private final Federation federation;

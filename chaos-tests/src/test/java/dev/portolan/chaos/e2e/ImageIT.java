@@ -7,8 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * The agent's image also runs the daemon and the resolver, under the restricted pod security
- * standard.
+ * Tests that the agent's image also runs the daemon and the resolver, under the restricted Pod Security Standard.
  */
 @EndToEnd
 class ImageIT {

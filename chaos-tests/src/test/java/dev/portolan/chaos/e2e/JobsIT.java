@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** A Job runs once in real members, and its result comes back. */
+/**
+ * Tests that a Job runs exactly once in real member clusters, and that its status is reported back.
+ */
 @EndToEnd
 class JobsIT {
     private final TestNamespace namespace;
@@ -124,7 +126,9 @@ class JobsIT {
                 "batch/v1 CronJob");
     }
 
-    /** Once a later Job has completed, a repeated run of an earlier one would have started. */
+    /**
+ * Runs a new Job to completion as a barrier: by then, a duplicate run of an earlier Job would have started.
+ */
     private void runAnotherJob(String name) {
         control.apply(job(name, "backoffLimit: 0", "true"));
         awaitComplete(name);
@@ -134,7 +138,9 @@ class JobsIT {
         control.run("wait", "job/" + name, "--for=condition=complete", "--timeout=2m");
     }
 
-    /** Events outlive the Job and its pods. */
+    /**
+ * Returns one event per pod that a Job created. Events outlive the Job and its pods.
+ */
     private List<String> podsCreatedBy(String job) {
         return namespace.inMembers(
                 "get",

@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 
-/** The refusals, credentials and diagnosis of {@code join}, {@code unjoin} and {@code doctor}. */
+/**
+ * Tests the validation, credential handling and diagnostics of {@code join}, {@code unjoin} and {@code doctor}.
+ */
 @EndToEnd
 class JoinIT {
     private final Federation federation;

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.util.Map;
 
-/** Real agents measure a delayed link, and DNS answers and placement follow. */
+/**
+ * Tests that real agents measure a delayed link, and that DNS answers and placement adapt to it.
+ */
 @EndToEnd
 @Tag("long")
 class LatencyIT {

@@ -15,7 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
-/** The MCS API inside members: alpha exports first, beta later, and gamma only imports. */
+/**
+ * Tests the MCS API inside member clusters: alpha exports first, beta exports later, and gamma only imports.
+ */
 @EndToEnd
 class MultiClusterServicesIT {
     private static final String NAMESPACE = "mcs";

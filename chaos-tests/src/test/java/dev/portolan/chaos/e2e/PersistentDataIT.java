@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** Workloads start only where their volumes are, unless the policy opts out. */
+/**
+ * Tests that workloads start only where their volumes are, unless the policy opts out.
+ */
 @EndToEnd
 class PersistentDataIT {
 

@@ -12,7 +12,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Workloads prefer alpha, which accepts them but refuses their pods. */
+/**
+ * Tests that replicas leave the preferred member, alpha, when it accepts a workload but rejects its pods.
+ */
 @EndToEnd
 class PodRefusalIT {
     private static final List<String> NAMESPACES =

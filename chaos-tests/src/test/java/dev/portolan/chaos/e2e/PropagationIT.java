@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Manifests arrive in real members as written, and their status comes back. */
+/**
+ * Tests that manifests reach real member clusters unchanged, and that their status is reported back.
+ */
 @EndToEnd
 class PropagationIT {
     private final TestNamespace namespace;

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A member leaves, and joins again behind a firewall that admits no connection to its API server.
+ * Tests pull mode: a member leaves the federation, then rejoins behind a firewall that blocks connections to its API server.
  */
 @EndToEnd
 class PullModeIT {

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A member's refusal of one object gives one event with a remedy, and disturbs nothing else. */
+/**
+ * Tests that an object rejected by a member causes one event that suggests a fix, and affects no other object.
+ */
 @EndToEnd
 class RefusedObjectsIT {
     private final TestNamespace namespace;

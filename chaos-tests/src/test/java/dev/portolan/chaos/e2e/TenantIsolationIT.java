@@ -9,7 +9,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A user with the role {@code edit} reaches only the members that an administrator has granted. */
+/**
+ * Tests that a user with the role {@code edit} can use only the members that an administrator has granted.
+ */
 @EndToEnd
 class TenantIsolationIT {
     private static final String POLICY =

@@ -31,7 +31,9 @@ record WebExample(Federation federation, String namespace) implements AutoClosea
         }
     }
 
-    /** Waits until 30 calls by name from a pod all succeed, and reach exactly these members. */
+    /**
+ * Waits until 30 HTTP requests from a pod to the service's DNS name all succeed, and reach exactly these members.
+ */
     void awaitAnswers(String from, String... members) {
         String calls =
                 "for i in $(seq 30); do timeout 3 wget -qO- web."

@@ -165,7 +165,7 @@ class LinearizabilityCheckerTest {
         for (int i = 0; i < 40; i++) {
             history.add(at(0, 100, write("w" + i)));
         }
-        history.add(at(200, 201, read("nobody wrote this")));
+        history.add(at(200, 201, read("never written")));
 
         assertThat(new LinearizabilityChecker<>(new Register(), 10_000).check(history))
                 .isEqualTo(new Verdict.Undecided(10_000));

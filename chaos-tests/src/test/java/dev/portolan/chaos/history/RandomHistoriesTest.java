@@ -20,7 +20,9 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
-/** Histories of a real register that does one thing after another, as they are and broken. */
+/**
+ * Tests the checker on random histories of a correct register, both unchanged and with corrupted reads.
+ */
 class RandomHistoriesTest {
     private final LinearizabilityChecker<Optional<String>, Action> checker =
             new LinearizabilityChecker<>(new Register());
@@ -63,9 +65,8 @@ class RandomHistoriesTest {
     }
 
     /**
-     * Each client calls, the register acts at some time in between, and the answer comes back or is
-     * lost.
-     */
+ * Generates a linearizable history, in which calls take effect between invocation and return. One response in 20 is lost.
+ */
     private static List<Operation<Action>> history(long seed, int operations, int clients) {
         RandomGenerator random = new SplittableRandom(seed);
         record Call(String client, long invoked, long acts, long returns) {}
@@ -113,7 +114,9 @@ class RandomHistoriesTest {
         };
     }
 
-    /** Every way to let a read find a value that an answered write had surely replaced. */
+    /**
+ * Returns every variant of the history in which one read returns a value that a completed write had already replaced.
+ */
     private static List<List<Operation<Action>>> withAStaleRead(List<Operation<Action>> history) {
         List<List<Operation<Action>>> broken = new ArrayList<>();
         for (Operation<Action> old : history) {
@@ -135,7 +138,9 @@ class RandomHistoriesTest {
         return broken;
     }
 
-    /** Lets a read find anything, right or wrong. */
+    /**
+ * Replaces about half of the read results with random values, which may be correct by chance.
+ */
     private static List<Operation<Action>> scramble(
             List<Operation<Action>> history, RandomGenerator random) {
         List<Operation<Action>> changed = new ArrayList<>();
@@ -160,7 +165,9 @@ class RandomHistoriesTest {
                 && !second.isAmbiguous();
     }
 
-    /** Tries every order, as slowly as can be. */
+    /**
+ * Tries every order of the operations, as a reference for the checker.
+ */
     private static boolean explainable(List<Operation<Action>> left, Optional<String> state) {
         if (left.stream().allMatch(Operation::isAmbiguous)) {
             return true;

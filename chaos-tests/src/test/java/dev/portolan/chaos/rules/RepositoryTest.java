@@ -18,17 +18,21 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What this repository keeps out of itself, and what each of its parts has. */
+/**
+ * Enforces repository conventions: content that must not be committed, and the documentation that each module and package must have.
+ */
 class RepositoryTest {
     private static final Path ROOT = root();
 
-    /** A folder of one machine where a path begins; "network/" or "{x}/work/" are none. */
+    /**
+ * An absolute path specific to a build machine. Does not match "network/" or "{x}/work/".
+ */
     private static final Pattern MACHINE_FOLDER =
             Pattern.compile("(?<![\\w.}$*~/-])/(?:work|root)/[\\w.]");
 
     /**
-     * Where packages are fetched from is a setting of the machine. Parted, so as to miss itself.
-     */
+ * Package registry hosts, which belong in each machine's settings. The literals are split so that this file does not match.
+ */
     private static final List<String> REGISTRY_HOSTS =
             List.of(
                     "repo.maven" + ".apache.org",
@@ -143,7 +147,9 @@ class RepositoryTest {
         boolean breaks(String line);
     }
 
-    /** {@code file:number: line} for every line of every text file in git that breaks the rule. */
+    /**
+ * Returns {@code file:number: line} for each line of a tracked text file that violates the rule.
+ */
     private static List<String> linesThat(LineRule rule) throws Exception {
         var found = new ArrayList<String>();
         for (String name : trackedFiles()) {
@@ -166,7 +172,9 @@ class RepositoryTest {
         return found;
     }
 
-    /** As git does: a NUL in the first 8000 bytes. */
+    /**
+ * Applies git's heuristic: a file is binary if its first 8000 bytes contain a NUL.
+ */
     private static boolean isBinary(byte[] content) {
         for (int i = 0; i < Math.min(content.length, 8000); i++) {
             if (content[i] == 0) {

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
-/** Deciders and a store that are broken on purpose: the checks find each of them out. */
+/**
+ * Tests that the invariant checks detect deliberately broken schedulers and a broken store.
+ */
 final class ChecksTest {
     private static final Scheduler SOUND = Scheduler.standard();
     private static final int SEEDS = 3;
@@ -24,7 +26,7 @@ final class ChecksTest {
     @Test
     void findsThatAStoreTakesMoreThanThereIs() {
         assertThat(violations(new Simulation(onFirstReady(), Faults.none(), false)))
-                .anyMatch(line -> line.matches("placements.* reserves .* which has .* for it"))
+                .anyMatch(line -> line.matches("placements.* reserves .* which has only .* available"))
                 .anyMatch(line -> line.contains("more cpu reserved than it ever had"));
     }
 
@@ -71,10 +73,10 @@ final class ChecksTest {
                             plan.verdicts(),
                             plan.foremost(),
                             plan.refusals(),
-                            "the " + calls.incrementAndGet() + ". opinion");
+                            "decision " + calls.incrementAndGet());
                 };
         assertThat(violations(new Simulation(restless, Faults.none())))
-                .anyMatch(line -> line.contains("does not come to rest"));
+                .anyMatch(line -> line.contains("does not converge"));
     }
 
     @Test
@@ -94,7 +96,9 @@ final class ChecksTest {
                 .toList();
     }
 
-    /** Puts all on the first cluster that answers, whatever fits there and whoever may go there. */
+    /**
+ * Returns a decider that puts all replicas on the first ready cluster, ignoring capacity and policy.
+ */
     private static PlacementDecider onFirstReady() {
         return (fleet, request, now) ->
                 with(

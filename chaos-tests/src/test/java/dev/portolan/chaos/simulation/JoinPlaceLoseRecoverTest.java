@@ -17,8 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Every fault, from as many seeds as fit into 20 s, twice each, and from at least 20. A failure
- * names its seed: {@code -Dportolan.seed=N} replays it, {@code -Dportolan.seeds=N} runs 1 to N.
+ * Runs the scenario with all faults, twice per seed, for as many seeds as fit in 20 s and for at least 20. A failure reports its seed: {@code -Dportolan.seed=N} replays it, and {@code -Dportolan.seeds=N} runs seeds 1 to N.
  */
 final class JoinPlaceLoseRecoverTest {
     private static final Duration TIME = Duration.ofSeconds(20);
@@ -36,7 +35,7 @@ final class JoinPlaceLoseRecoverTest {
             Simulation.Outcome outcome = simulation.run(scenario, seed);
             decisions += outcome.decisions();
             if (!simulation.run(scenario, seed).equals(outcome)) {
-                failures.add(describe(outcome, "a second run went another way"));
+                failures.add(describe(outcome, "a second run with the same seed had a different outcome"));
             }
             outcome.violations().forEach(violation -> failures.add(describe(outcome, violation)));
         }

@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The verb {@code place} in the real scheduling loop. The policy's author is in the group team. */
+/**
+ * Tests the RBAC verb {@code place} in the real scheduling loop. The policy's author is in the group {@code team}.
+ */
 final class PlacePermissionTest {
     @Test
     void aWorkloadWaitsForAGrantInItsNamespaceAndUsesOnlyThatCluster() {

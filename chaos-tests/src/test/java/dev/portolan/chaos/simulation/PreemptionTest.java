@@ -14,7 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** Who gives way when a workload that matters more finds no room, with members that take time. */
+/**
+ * Tests preemption in the real scheduling loop, with members whose pods take time to start and stop.
+ */
 final class PreemptionTest {
     @Test
     void whatMattersLessGivesWayAndMovesWhereThereIsRoom() {
@@ -60,9 +62,8 @@ final class PreemptionTest {
     }
 
     /**
-     * Of the two decisions the one that gives room up may be refused or lost. The other must not
-     * wait for room that nobody makes.
-     */
+ * Preemption commits two decisions, and the victim's may be rejected or lost. The preemptor must not wait for capacity that is never freed.
+ */
     @ParameterizedTest
     @MethodSource("seeds")
     void whoeverWasPromisedRoomGetsItThoughTheOthersCommitFailed(long seed) {
@@ -91,14 +92,14 @@ final class PreemptionTest {
             told.passAWhile();
 
             told.put(deployment("other", 1, "900m", "low"));
-            told.put(deployment("whale", 1, "5", "high"));
-            told.put(deployment("modest", 1, "900m", "modest"));
+            told.put(deployment("oversized", 1, "5", "high"));
+            told.put(deployment("non-preempting", 1, "900m", "non-preempting"));
             told.passAWhile();
 
             assertThat(told.shares("batch")).isEqualTo(Map.of("fra", 4));
             assertThat(told.shares("other")).isEmpty();
-            assertThat(told.shares("whale")).isEmpty();
-            assertThat(told.shares("modest")).isEmpty();
+            assertThat(told.shares("oversized")).isEmpty();
+            assertThat(told.shares("non-preempting")).isEmpty();
         });
     }
 

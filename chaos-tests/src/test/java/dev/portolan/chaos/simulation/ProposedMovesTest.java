@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/** What the search proposes for what the loop has placed. */
+/**
+ * Tests the moves that the rebalancer proposes for placements made by the real scheduling loop.
+ */
 final class ProposedMovesTest {
     @Test
     void movesSomebodyAsideForOneThatWasTornApart() {
@@ -28,9 +30,9 @@ final class ProposedMovesTest {
             told.passAWhile();
             told.put(deployment("second", 2, "900m", ""));
             told.passAWhile();
-            told.put(deployment("torn", 3, "900m", ""));
+            told.put(deployment("split", 3, "900m", ""));
             told.passAWhile();
-            assertThat(told.shares("torn")).hasSize(2);
+            assertThat(told.shares("split")).hasSize(2);
 
             Proposal proposal = propose(told);
             assertThat(proposal.before().broken()).isPositive();
@@ -53,9 +55,9 @@ final class ProposedMovesTest {
                 told.put(deployment(name, 2, "900m", ""));
                 told.passAWhile();
             }
-            told.put(deployment("torn", 3, "900m", ""));
+            told.put(deployment("split", 3, "900m", ""));
             told.passAWhile();
-            assertThat(told.shares("torn")).isEqualTo(Map.of("fra", 2, "lon", 1));
+            assertThat(told.shares("split")).isEqualTo(Map.of("fra", 2, "lon", 1));
             assertThat(propose(told).waves()).isEmpty();
         });
     }

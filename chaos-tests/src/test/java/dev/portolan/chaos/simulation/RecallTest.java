@@ -40,8 +40,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Workloads that compete for crowded clusters are placed together; each of these decisions, made
- * once more for an explanation, is the one that was made.
+ * Tests that replaying a decision for {@code explain} reproduces it, even if the workloads were scheduled together and competed for scarce capacity.
  */
 final class RecallTest {
     private static final Namespace SHOP = new Namespace("shop");
@@ -106,7 +105,9 @@ final class RecallTest {
                                 .contains(placement.spec().clusters()));
     }
 
-    /** As a leader does who finds all this. */
+    /**
+ * Runs the scheduling loop on the stored state until it is idle, as a new leader would.
+ */
     private void placeAll() {
         PlacementLoop loop = new PlacementLoop(Scheduler.standard());
         List<StoredObject> objects = new ArrayList<>();

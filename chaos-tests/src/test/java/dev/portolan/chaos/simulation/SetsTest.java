@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
-/** A driver and its workers: all are placed, or none. */
+/**
+ * Tests gang scheduling in the real scheduling loop: a driver and its workers are placed together or not at all.
+ */
 final class SetsTest {
     private static Document part(String name, int replicas, String cpu, int size) {
         return deployment(name, replicas, cpu, "")
@@ -28,7 +30,7 @@ final class SetsTest {
             told.passAWhile();
             assertThat(told.shares("driver")).isEmpty();
             assertThat(told.placement("driver").status().reason())
-                    .isEqualTo("all of set spark are wanted or none, and 1 of 2 are there");
+                    .isEqualTo("gang spark must be placed as a whole, but only 1 of 2 workloads exist");
 
             told.put(part("workers", 4, "900m", 2));
             told.passAWhile();
@@ -36,8 +38,7 @@ final class SetsTest {
             assertThat(told.shares("workers")).isEmpty();
             assertThat(told.placement("driver").status().reason())
                     .isEqualTo(
-                            "all of set spark are wanted or none, and deployment/driver fits"
-                                    + " nowhere");
+                            "gang spark must be placed as a whole, but deployment/driver fits nowhere");
 
             told.put(deployment("web", 4, "900m", ""));
             told.passAWhile();

@@ -25,10 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A story that is told to the real scheduler and loop, over members that take their time to start
- * and to end pods. There is one policy for all Deployments of the namespace {@code shop}, and there
- * are the priority classes {@code low}, {@code normal}, {@code high} and {@code modest}, which is
- * high but preempts nobody.
+ * A fixture for scripted tests of the real scheduler and scheduling loop, with members whose pods take time to start and stop. It provides one policy for all Deployments in the namespace {@code shop}, and the priority classes {@code low}, {@code normal}, {@code high} and {@code non-preempting}, which is as high as {@code high}.
  */
 final class Told {
     private static final Namespace SHOP = new Namespace("shop");
@@ -67,7 +64,7 @@ final class Told {
                 new Scenario() {
                     @Override
                     public String name() {
-                        return "told";
+                        return "scripted";
                     }
 
                     @Override
@@ -76,16 +73,18 @@ final class Told {
                         Map.of("low", -10, "normal", 0, "high", 1000)
                                 .forEach((name, value) -> told.put(priorityClass(name, value, "")));
                         told.put(
-                                priorityClass("modest", 1000, "\"preemptionPolicy\": \"Never\", "));
+                                priorityClass("non-preempting", 1000, "\"preemptionPolicy\": \"Never\", "));
                         told.put(aPolicy("all").dividing(Division.Capacity).document());
                         story.accept(told);
                     }
                 };
         assertThat(new Simulation(Scheduler.standard(), faults).run(scenario, seed).violations())
-                .noneMatch(line -> line.contains("does not come to rest"));
+                .noneMatch(line -> line.contains("does not converge"));
     }
 
-    /** A member of so many nodes with one core each joins. */
+    /**
+ * Joins a member with the given number of single-core nodes.
+ */
     void join(String name, int nodes) {
         SimulatedMember member = new SimulatedMember(new ClusterName(name), "cloud");
         for (int i = 0; i < nodes; i++) {
@@ -107,7 +106,9 @@ final class Told {
         world.store().put(new ResourceKey(type, object.namespace(), object.name()), object);
     }
 
-    /** Long enough for everything to come to rest. */
+    /**
+ * Advances virtual time until placement has had time to converge.
+ */
     void passAWhile() {
         world.agenda().pass(WHILE);
     }
@@ -128,7 +129,6 @@ final class Told {
                 .orElseThrow();
     }
 
-    /** Replicas by cluster. */
     Map<String, Integer> shares(String deployment) {
         Map<String, Integer> shares = new TreeMap<>();
         for (ClusterReplicas share : placement(deployment).spec().clusters()) {
@@ -147,8 +147,9 @@ final class Told {
     }
 
     /**
-     * @param priority names a class; empty for none
-     */
+ * Returns a Deployment in the namespace {@code shop}.
+ * @param priority the name of a priority class, or empty for none
+ */
     static Document deployment(String name, int replicas, String cpu, String priority) {
         return Document.parse(
                 """

@@ -1,4 +1,6 @@
-/** The scenarios under many seeds, and proof that the checks find what is broken. */
+/**
+ * Simulation scenarios under many seeds, and tests that the invariant checks detect bugs.
+ */
 @NullMarked
 package dev.portolan.chaos.simulation;
 

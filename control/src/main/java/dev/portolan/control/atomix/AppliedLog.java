@@ -22,14 +22,16 @@ import java.util.function.LongSupplier;
 import java.util.zip.CRC32;
 
 /**
- * The library's service that hands commands to a {@link ReplicatedState}. The library logs and
- * swallows what a service throws, and goes on; here it stops the process. Snapshots carry a format,
- * their index, what is half there of a command ({@link Assembly}), lengths and checksums.
+ * The Atomix service that applies committed commands to a {@link ReplicatedState}. Atomix logs and ignores exceptions from a service, so this class treats them as fatal itself.
+ * 
+ * <p>A snapshot holds a format version, the applied index, the state, and any partly assembled command ({@link Assembly}). The last two each have a checksum and a length.
  */
 final class AppliedLog implements PrimitiveService {
     private static final int FORMAT = 2;
 
-    /** Without {@link Assembly}: every command was one entry. */
+    /**
+ * The older snapshot format, from when every command was a single entry.
+ */
     private static final int FORMAT_WITHOUT_PIECES = 1;
 
     private final ReplicatedState state;
@@ -41,14 +43,15 @@ final class AppliedLog implements PrimitiveService {
     private final Assembly assembly = new Assembly();
     private final Serializer serializer = Serializer.using(Namespaces.BASIC);
 
-    /** Entries up to this one are in the snapshot that was restored, and come again perhaps. */
+    /**
+ * The last index in the restored snapshot. Atomix may deliver entries up to it again; they are skipped.
+ */
     private long restored;
 
     /**
-     * @param term the current one of this node
-     * @param beforeCompaction runs something on the thread that applies, before the log drops what
-     *     a snapshot covers that is being taken
-     */
+ * @param term supplies this node's current term
+ * @param beforeCompaction schedules a task on the apply thread, to run before Atomix compacts the log for the snapshot being taken
+ */
     AppliedLog(
             ReplicatedState state,
             AppliedIndex applied,
@@ -84,7 +87,7 @@ final class AppliedLog implements PrimitiveService {
 
     private void apply(LogIndex index, Term entryTerm, byte[] command) {
         if (index.value() <= applied.get()) {
-            throw new IllegalStateException("entry " + index.value() + " after " + applied.get());
+            throw new IllegalStateException("entry " + index.value() + " is out of order: the applied index is " + applied.get());
         }
         state.apply(index, entryTerm, command);
         applied.advance(index.value());

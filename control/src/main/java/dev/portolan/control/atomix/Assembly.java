@@ -6,12 +6,12 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Puts commands together from the {@link Pieces} of the log, entry by entry. What is half there is
- * a part of the state: {@link #save} goes into every snapshot. Pieces whose beginning or
- * continuation is missing are dropped; their command was never acknowledged. For one thread.
+ * Reassembles commands from log entries that {@link Pieces} produced. A partly assembled command is replicated state, so every snapshot includes {@link #save}. Incomplete fragment sequences are discarded; their command was never acknowledged. Not thread-safe.
  */
 final class Assembly {
-    /** Takes a command that is complete. */
+    /**
+ * A consumer of complete commands.
+ */
     @FunctionalInterface
     interface Receiver {
         void take(Term term, byte[] command);
@@ -23,10 +23,9 @@ final class Assembly {
     private int count;
 
     /**
-     * Hands the command over that an entry completes, if it does.
-     *
-     * @throws IllegalStateException when nobody can have written this
-     */
+ * Adds an entry, and passes the command to the receiver if it is now complete.
+ * @throws IllegalStateException if the entry is malformed
+ */
     void add(byte[] entry, Receiver receiver) {
         Pieces.Piece piece = Pieces.read(entry);
         if (piece.number() == 0) {
@@ -49,7 +48,9 @@ final class Assembly {
         }
     }
 
-    /** What is half there. */
+    /**
+ * Serializes the partly assembled command.
+ */
     byte[] save() {
         return ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES + bytes.size())
                 .putLong(term)
@@ -59,7 +60,9 @@ final class Assembly {
                 .array();
     }
 
-    /** Goes on from what {@link #save} gave. */
+    /**
+ * Resumes from the output of {@link #save}.
+ */
     void restore(byte[] saved) {
         ByteBuffer from = ByteBuffer.wrap(saved);
         drop();
@@ -69,7 +72,9 @@ final class Assembly {
         bytes.write(saved, from.position(), from.remaining());
     }
 
-    /** Forgets what is half there. */
+    /**
+ * Discards the partly assembled command.
+ */
     void drop() {
         bytes.reset();
         term = 0;

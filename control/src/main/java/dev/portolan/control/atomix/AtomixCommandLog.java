@@ -34,8 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The log on Atomix Raft 3.1.12. {@link RaftNode} is the library with its guards, {@link
- * LeaderWatch} this node's leaderships; here commands and reads go to whoever leads.
+ * The command log on Atomix Raft 3.1.12. Routes proposals and read-index requests to the current leader. {@link RaftNode} runs the guarded Atomix server, and {@link LeaderWatch} tracks whether this node leads.
  */
 public final class AtomixCommandLog implements DurableLog {
     private static final Logger LOG = LoggerFactory.getLogger(AtomixCommandLog.class);
@@ -78,13 +77,10 @@ public final class AtomixCommandLog implements DurableLog {
     }
 
     /**
-     * Starts this node's part of the log; it elects a leader with the others in the background.
-     *
-     * @throws IllegalStateException when a guard is not in force, the directory is in use or
-     *     belongs to other peers, the others would refuse the node's certificate, or the end of the
-     *     log is lost
-     * @throws UncheckedIOException when the directory or the port cannot be used
-     */
+ * Opens the log on this node. The leader election runs in the background.
+ * @throws IllegalStateException if a guard fails its self-check, the directory is in use or belongs to other peers, the peers would reject this node's certificate, or acknowledged entries are missing from the journal
+ * @throws UncheckedIOException if the directory or the port cannot be used
+ */
     public static AtomixCommandLog start(
             AtomixOptions options, ReplicatedState state, FatalHandler fatal) {
         Opened opened = new Opened();
@@ -105,7 +101,7 @@ public final class AtomixCommandLog implements DurableLog {
             RemoteStates.serve(transport, state);
             AtomixCommandLog log =
                     new AtomixCommandLog(options, lock, record, transport, state, fatal);
-            // From here on it closes the others.
+            // The log now owns the resources opened above.
             opened = new Opened();
             opened.add(log);
             log.run();
@@ -151,7 +147,9 @@ public final class AtomixCommandLog implements DurableLog {
         return new LogIndex(applied.get());
     }
 
-    /** This engine applies nothing before a leader says so. */
+    /**
+ * Completes at once with index 0, because Atomix applies nothing until it has a leader.
+ */
     @Override
     public CompletableFuture<LogIndex> recalled() {
         return CompletableFuture.completedFuture(new LogIndex(0));
@@ -185,7 +183,7 @@ public final class AtomixCommandLog implements DurableLog {
                 record) {
             LOG.debug("log=closed confirmed={}", record.confirmed());
         } catch (IOException e) {
-            LOG.warn("log=closing cause=\"the record or the lock\"", e);
+            LOG.warn("log=closing cause=\"cannot close the durable index or the directory lock\"", e);
         }
     }
 

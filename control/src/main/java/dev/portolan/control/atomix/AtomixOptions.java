@@ -11,13 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a node takes part in a log.
- *
- * @param cluster the name of the control cluster; nodes of another one are turned away
- * @param peers all nodes, this one among them
- * @param directory the node's own, on a disk
- * @param segmentBytes of one file of the journal; the log is compacted by whole files
- * @param credentials what this node shows the others; must be there where there are others
+ * The settings of one node of the Atomix engine.
+ * @param cluster the name of the control cluster; nodes of other clusters are rejected
+ * @param peers all nodes, including this one
+ * @param directory this node's directory on durable storage
+ * @param segmentBytes the size of a journal segment; compaction deletes whole segments
+ * @param credentials this node's certificate for mutual TLS, required if there are other nodes
  */
 public record AtomixOptions(
         String cluster,
@@ -27,7 +26,9 @@ public record AtomixOptions(
         Timing timing,
         int segmentBytes,
         Optional<CredentialSource> credentials) {
-    /** A larger command is in several entries: {@link Pieces}. */
+    /**
+ * The size limit of a journal entry. {@link Pieces} splits larger commands.
+ */
     static final int LARGEST_ENTRY = Pieces.LARGEST + 4 * 1024;
 
     public AtomixOptions {
@@ -42,7 +43,9 @@ public record AtomixOptions(
         }
     }
 
-    /** Where the library keeps its files. */
+    /**
+ * Returns the directory that Atomix manages.
+ */
     Path journal() {
         return directory.resolve("raft");
     }

@@ -3,7 +3,9 @@ package dev.portolan.control.atomix;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A step that answers by a future, and by nothing else: what it throws is in the future too. */
+/**
+ * Invokes an asynchronous operation and turns a synchronous exception into a failed future, so that callers have only one error path.
+ */
 final class Attempt {
     private Attempt() {}
 

@@ -4,7 +4,9 @@ import dev.portolan.control.log.NotLeaderException;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Counts the answers to one question; safe for use by many threads. */
+/**
+ * Counts the responses to one heartbeat round until a quorum is reached or has become impossible. Thread-safe.
+ */
 final class Ayes {
     private final CompletableFuture<Void> enough = new CompletableFuture<>();
     // guarded by this
@@ -12,9 +14,9 @@ final class Ayes {
     private int outstanding;
 
     /**
-     * @param needed how many must say yes; none is enough at once
-     * @param asked how many will answer, each once
-     */
+ * @param needed the number of acknowledgements required; zero completes at once
+ * @param asked the number of peers, each of which responds exactly once
+ */
     Ayes(int needed, int asked) {
         this.missing = needed;
         this.outstanding = asked;
@@ -32,9 +34,8 @@ final class Ayes {
     }
 
     /**
-     * Completes when enough have said yes, and fails with {@link NotLeaderException} as soon as too
-     * few can.
-     */
+ * Returns a future that completes on quorum, and fails with {@link NotLeaderException} as soon as a quorum is impossible.
+ */
     CompletableFuture<Void> enough() {
         return enough;
     }

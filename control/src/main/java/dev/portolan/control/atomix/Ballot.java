@@ -14,9 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32;
 
 /**
- * The one vote of this node in the newest term in which it voted, on disk before it is given. The
- * library forgets its vote when it learns of a leader or loses one, and would vote a second time in
- * the same term.
+ * The durable record of this node's latest vote (Raft's {@code votedFor}) and its term. Atomix forgets its vote when it finds or loses a leader, and could otherwise vote twice in one term. Thread-safe.
  */
 final class Ballot {
     private static final int FORMAT = 1;
@@ -26,8 +24,9 @@ final class Ballot {
     private String candidate;
 
     /**
-     * @throws IllegalStateException when the file is damaged
-     */
+ * Loads the vote if the file exists.
+ * @throws IllegalStateException if the file is damaged
+ */
     Ballot(Path file) {
         this.file = file;
         this.candidate = "";
@@ -37,9 +36,8 @@ final class Ballot {
     }
 
     /**
-     * Gives the vote of {@code askedTerm}, or says that it was given to somebody else or in a later
-     * term.
-     */
+ * Records a vote on disk. Returns false if this node has voted for another candidate in that term, or in a later term.
+ */
     synchronized boolean cast(long askedTerm, String askedFor) {
         if (askedTerm < term || (askedTerm == term && !askedFor.equals(candidate))) {
             return false;
@@ -58,9 +56,7 @@ final class Ballot {
             long checksum = bytes.getLong();
             if (checksum != checksum(bytes.slice()) || bytes.getInt() != FORMAT) {
                 throw new IllegalStateException(
-                        file
-                                + " is damaged or of another version; remove this node from the"
-                                + " control cluster and add it again with an empty folder");
+                        file + " is damaged or has an unsupported format; remove this node from the control cluster and add it again with an empty data directory");
             }
             term = bytes.getLong();
             byte[] name = new byte[bytes.remaining()];

@@ -10,27 +10,25 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks the others whether they still follow this leader, and tells them in the same message how far
- * the log is committed: an append without entries (Raft, section 5.2, and 6.4 of the dissertation
- * for reads). The library's own round compares times by the millisecond and repeats its messages
- * until the clock has moved on. Used on the Raft thread.
+ * Confirms that this node still leads by sending an empty AppendEntries, which also carries the commit index (Raft paper, section 5.2; dissertation, section 6.4).
+ * 
+ * <p>Replaces Atomix's heartbeat round, which compares millisecond timestamps and resends until the clock advances. Confined to the Raft thread.
  */
 final class Confirmation {
     private final RaftContext raft;
     private final long term;
 
     /**
-     * @param term of the leader, which has an entry of its own term in its log
-     */
+ * @param term the leader's term; its log must already contain an entry of that term
+ */
     Confirmation(RaftContext raft, long term) {
         this.raft = raft;
         this.term = term;
     }
 
     /**
-     * Completes, on any thread, after so many others have answered in this term that nobody else
-     * can have led when this was called; fails when too few do.
-     */
+ * Sends one heartbeat round. The future completes, on any thread, once a quorum has responded in this term, which proves that this node led at the time of the call. Fails without a quorum.
+ */
     CompletableFuture<Void> ask() {
         if (raft.getTerm() != term || !raft.isLeader()) {
             return CompletableFuture.failedFuture(new NotLeaderException());
@@ -51,7 +49,8 @@ final class Confirmation {
                     raft.getProtocol()
                             .append(other.getMember().memberId(), request)
                             .whenComplete((answer, error) ->
-                                    // one that lacks entries says no to them, and yes to the term
+                                    // A lagging follower rejects the append, but its response still
+                                    // confirms the term.
                                     ayes.count(
                                             error == null
                                                     && answer.status() == RaftResponse.Status.OK

@@ -6,23 +6,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Knows up to which entry the journal of this node is on disk, and forces it there: before the
- * leader counts an answer to entries (so that a majority that has them includes its disk), before a
- * follower confirms them, and before anybody applies one. The library's own switch for this has no
- * effect, therefore nothing here relies on it.
+ * Adds the fsyncs that Raft requires and Atomix omits; its flush-on-commit setting has no effect.
+ * 
+ * <p>Tracks the durable index and syncs the journal at three points: before the leader counts acknowledgements toward a commit (its own disk is part of the majority), before a follower acknowledges entries, and before an entry is applied.
  */
 final class FsyncGuard {
-    /** The journal, as far as this guard sees it. */
+    /**
+ * The journal operations that the guard needs.
+ */
     interface Journal {
         long lastIndex();
 
-        /** Returns after everything appended is on disk. */
+        /**
+ * Returns once all appended entries are on disk.
+ */
         void force();
     }
 
     /**
-     * Everything up to {@code index} was on disk at a time when {@code term} was the current one.
-     */
+ * The last index known to be on disk, and the term in which it was synced.
+ */
     private record Mark(long term, long index) {}
 
     private final Journal journal;
@@ -33,9 +36,8 @@ final class FsyncGuard {
     private volatile Mark mark = new Mark(0, 0);
 
     /**
-     * @param confirmed told after everything up to an index is on disk and before anybody hears
-     *     that it is
-     */
+ * @param confirmed receives the durable index after each fsync, before it is acknowledged
+ */
     FsyncGuard(Journal journal, LongConsumer confirmed, FatalHandler fatal) {
         this.journal = journal;
         this.confirmed = confirmed;
@@ -43,17 +45,15 @@ final class FsyncGuard {
     }
 
     /**
-     * Called by the thread that appends, after it has: lets {@link #beforeApply} cover later
-     * entries by one fsync.
-     */
+ * Records the last appended index, so that one fsync in {@link #beforeApply} covers later entries too. Called on the appending thread.
+ */
     void appended() {
         appended = journal.lastIndex();
     }
 
     /**
-     * Forces unless it is known that {@code index} is there already. Within a term a leader's log
-     * only grows.
-     */
+ * Syncs the leader's journal unless {@code index} is already durable. Skipping is safe because a leader's log only grows within a term.
+ */
     void beforeCount(long term, long index) {
         if (!covers(term, index)) {
             long last = journal.lastIndex();
@@ -61,13 +61,17 @@ final class FsyncGuard {
         }
     }
 
-    /** Forces always: a follower's log may have been cut and written anew below the mark. */
+    /**
+ * Syncs unconditionally, because a follower's log may have been truncated and rewritten below the last sync point.
+ */
     void beforeConfirm(long term) {
         long last = journal.lastIndex();
         force(term, last, last);
     }
 
-    /** As {@link #beforeCount}, from the thread that applies. */
+    /**
+ * Syncs unless {@code index} is already durable. Called on the apply thread.
+ */
     void beforeApply(long term, long index) {
         if (!covers(term, index)) {
             force(term, Math.max(index, appended), index);
@@ -79,7 +83,6 @@ final class FsyncGuard {
         return known.term() == term && index <= known.index();
     }
 
-    /** How often the journal was forced. */
     long forced() {
         return forced.get();
     }
@@ -89,8 +92,7 @@ final class FsyncGuard {
             journal.force();
         } catch (RuntimeException e) {
             fatal.stop(
-                    "the journal could not be forced to disk; what it holds is unknown from here"
-                            + " on",
+                    "fsync of the journal failed; its content on disk is now unknown",
                     e);
             throw e;
         }

@@ -10,9 +10,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Has entries on this node's disk before an answer to them is counted and before they are
- * confirmed, and drops what the server's readers hold once a part of the log may have been cut for
- * new ones.
+ * Intercepts Atomix's AppendEntries traffic. Syncs entries to disk before the leader commits them or a follower acknowledges them, and discards read-ahead buffers after a possible log truncation.
  */
 final class GuardedAppends {
     private final CompletableFuture<FsyncGuard> fsync = new CompletableFuture<>();
@@ -20,33 +18,35 @@ final class GuardedAppends {
     private volatile boolean guarded;
 
     /**
-     * The server behind these messages.
-     *
-     * @param lastIndex of its log
-     * @param beforeCut called before entries behind an index may be cut off, on its thread
-     * @param dropReadAhead see {@link ReadAhead}; run on its thread
-     */
+ * The guard's access to the Atomix server.
+ * @param lastIndex supplies the last log index
+ * @param beforeCut called on the Raft thread before the entries after an index may be truncated
+ * @param dropReadAhead run on the Raft thread; see {@link ReadAhead}
+ */
     record Server(
             Executor raftThread,
             LongSupplier lastIndex,
             LongConsumer beforeCut,
             Runnable dropReadAhead) {}
 
-    /** Must be called once, before any message comes. */
+    /**
+ * Connects the guard to the server. Must be called once, before any message arrives.
+ */
     void guardWith(FsyncGuard guard, Server behind) {
         fsync.complete(guard);
         server.complete(behind);
     }
 
-    /** Whether the server's handler of entries stands behind the guard. */
+    /**
+ * Returns true if the guard is initialized and wraps the server's AppendEntries handler.
+ */
     boolean isGuarded() {
         return guarded && fsync.isDone();
     }
 
     /**
-     * Called on the Raft thread after entries have been sent, so that this disk and the others work
-     * at the same time: answers are counted on the same thread, after this.
-     */
+ * Syncs the leader's journal after the entries are sent, so that leader and followers write in parallel. Runs on the Raft thread, which counts the responses only afterwards.
+ */
     void beforeCount(AppendRequest request) {
         if (!request.entries().isEmpty()) {
             fsync.join()
@@ -54,7 +54,9 @@ final class GuardedAppends {
         }
     }
 
-    /** The server's handler of entries, behind the guard. */
+    /**
+ * Returns the server's AppendEntries handler wrapped in this guard.
+ */
     Function<AppendRequest, CompletableFuture<AppendResponse>> around(
             Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
         guarded = true;
@@ -62,9 +64,8 @@ final class GuardedAppends {
     }
 
     /**
-     * Hands entries to the server on the Raft thread, and before any of them is applied drops what
-     * its readers hold, since the server queues both its handling and what that applies.
-     */
+ * Passes a request to the server on the Raft thread. Atomix queues the handling, which in turn queues the apply, so the task that discards read-ahead runs between the two.
+ */
     private CompletableFuture<AppendResponse> followed(
             AppendRequest request,
             Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {

@@ -7,7 +7,9 @@ import io.atomix.protocols.raft.protocol.VoteResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Has a vote on disk before it is given, to others or to this node itself. */
+/**
+ * Intercepts Atomix's RequestVote traffic, and persists every vote before it is granted, including a candidate's vote for itself.
+ */
 final class GuardedVotes {
     private final Ballot ballot;
 
@@ -16,15 +18,16 @@ final class GuardedVotes {
     }
 
     /**
-     * Whether this node may ask for votes: it has given itself its own.
-     *
-     * @return false when its vote went to somebody else
-     */
+ * Persists this node's vote for itself before it requests votes.
+ * @return false if it has already voted for another candidate
+ */
     boolean mayAsk(VoteRequest request) {
         return ballot.cast(request.term(), request.candidate().id());
     }
 
-    /** Takes back the server's vote where it cannot be given a second time. */
+    /**
+ * Wraps the server's RequestVote handler, and turns a second vote in the same term into a denial.
+ */
     Function<VoteRequest, CompletableFuture<VoteResponse>> around(
             Function<VoteRequest, CompletableFuture<VoteResponse>> handler) {
         return request ->

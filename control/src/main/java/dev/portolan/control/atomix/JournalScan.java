@@ -14,32 +14,33 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * What the files of the library's journal hold, read without the library: when it opens them, it
- * takes the first damaged entry for the end and deletes every file behind it, without a word.
- *
- * @param first index of the journal
- * @param last index; one less than {@code first} when it is empty
+ * The range of intact entries in an Atomix journal, found by reading the files directly. The scan must run first: Atomix treats the first corrupt entry as the end of the log and silently deletes all later segments.
+ * @param first the index of the first entry
+ * @param last the index of the last entry, or {@code firstIndex - 1} if the journal is empty
  */
 record JournalScan(long first, long last) {
     private static final Pattern SEGMENT = Pattern.compile("control-(\\d+)\\.log");
     private static final Pattern SNAPSHOT = Pattern.compile("control-(\\d+)\\.snapshot");
 
-    /** Before the entries: version, number of the file, index of its first entry, and more. */
+    /**
+ * The segment header starts with the version, the segment ID and the first index.
+ */
     private static final int HEADER = 64;
 
     private static final int INDEX_AT = Integer.BYTES + Long.BYTES;
 
-    /** Before each entry: its length and its checksum. */
+    /**
+ * An entry header holds the length and the checksum.
+ */
     private static final int ENTRY_HEADER = 2 * Integer.BYTES;
 
     private record Segment(Path file, long first, long last) {}
 
     /**
-     * Reads all files, each entry against its checksum.
-     *
-     * @param directory need not exist
-     * @throws IllegalStateException when there is a gap between two files, or before the first one
-     */
+ * Scans all segments and verifies the checksum of every entry.
+ * @param directory the journal directory, which need not exist
+ * @throws IllegalStateException if entries are missing between two segments, or between the snapshot and the first segment
+ */
     static JournalScan of(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return new JournalScan(1, 0);
@@ -56,13 +57,7 @@ record JournalScan(long first, long last) {
         for (Segment segment : segments.values()) {
             if (before != null && before.last() != segment.first() - 1) {
                 throw LostLog.because(
-                        before.file()
-                                + " is damaged after entry "
-                                + before.last()
-                                + ": "
-                                + segment.file().getFileName()
-                                + " goes on with entry "
-                                + segment.first());
+                        before.file() + " is damaged after entry " + before.last() + ": " + segment.file().getFileName() + " starts at entry " + segment.first());
             }
             before = segment;
         }
@@ -85,11 +80,7 @@ record JournalScan(long first, long last) {
         }
         if (newest < first - 1) {
             throw LostLog.because(
-                    "the journal in "
-                            + directory
-                            + " begins with entry "
-                            + first
-                            + ", and the snapshot of what came before is missing");
+                    "the journal in " + directory + " starts at entry " + first + ", but the snapshot of the earlier entries is missing");
         }
     }
 
@@ -97,10 +88,7 @@ record JournalScan(long first, long last) {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         if (bytes.remaining() < HEADER || bytes.getLong(INDEX_AT) < 1) {
             throw new IllegalStateException(
-                    file
-                            + " has no beginning: it was being made when the machine went down."
-                            + " Remove it and start again; whether anything is missing is"
-                            + " checked then");
+                    file + " has no valid header: the machine crashed while creating it. Remove the file and restart; the node then checks for missing entries");
         }
         long first = bytes.getLong(INDEX_AT);
         bytes.position(HEADER);

@@ -25,24 +25,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * One leadership of this node, from the first entry of its own term to its end: the way in for
- * commands and for reads. It is the only client that the library's log has: it opens one session
- * for the term, numbers its commands by itself, and so needs no keep-alive threads, no retries and
- * no session that somebody else might expire. Its session's entry being applied is the proof that
- * everything of earlier terms has been. Used on the Raft thread only.
+ * The Atomix session through which the leader appends commands and serves read indexes during one term.
+ * 
+ * <p>The session is the log's only client and numbers its own commands, so it needs no keep-alive threads or retries, and never expires. Once its opening entry is applied, all entries of earlier terms are applied too. Confined to the Raft thread.
  */
 final class LeaderSession {
     static final OperationId WRITE = OperationId.command("w");
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSession.class);
 
-    /** Never expires by itself: the next leader closes it. */
+    /**
+ * The session never times out; the next leader closes it.
+ */
     private static final long FOR_EVER = Long.MAX_VALUE / 4;
 
     /**
-     * Answers that the library keeps for repetitions, which do not exist here, are dropped after so
-     * many commands.
-     */
+ * The number of commands after which Atomix's response cache is cleared. The cache serves retries, which this session never sends.
+ */
     private static final int TRIM_EVERY = 512;
 
     private final RaftContext raft;
@@ -71,11 +70,9 @@ final class LeaderSession {
     }
 
     /**
-     * Begins the leadership that this node has just won; completes on the Raft thread after its
-     * first entry is applied.
-     *
-     * @param applied the last command that this node has applied
-     */
+ * Opens the session for a term that this node has just won. Completes on the Raft thread once the opening entry is applied.
+ * @param applied supplies the index of the last locally applied command
+ */
     static CompletableFuture<LeaderSession> begin(
             RaftContext raft, FsyncGuard fsync, LongSupplier applied, LogType type) {
         long term = raft.getTerm();
@@ -97,7 +94,7 @@ final class LeaderSession {
                     if (response.status() != RaftResponse.Status.OK
                             || raft.getTerm() != term
                             || !raft.isLeader()) {
-                        throw new IllegalStateException("term " + term + " ended before it began");
+                        throw new IllegalStateException("lost leadership of term " + term + " before its session opened");
                     }
                     return new LeaderSession(raft, fsync, applied, role, term, response.session());
                 },
@@ -109,17 +106,15 @@ final class LeaderSession {
     }
 
     /**
-     * Whether the entry that began this leadership is on this node's disk, as everything must be
-     * that is applied.
-     */
+ * Returns true if the session's opening entry is on this node's disk, as every applied entry must be.
+ */
     boolean isForced() {
         return fsync.covers(term, session);
     }
 
     /**
-     * Appends a command; the future has its index after a majority has it on disk and this node has
-     * applied it.
-     */
+ * Appends a command. The future yields its index once it is durable on a majority and applied locally.
+ */
     CompletableFuture<Long> append(byte[] command) {
         CompletableFuture<Long> index = CompletableFuture.completedFuture(0L);
         for (byte[] entry : Pieces.of(term, command)) {
@@ -151,10 +146,8 @@ final class LeaderSession {
     }
 
     /**
-     * Hands a command over until the library has taken it. It counts on two threads, without a
-     * lock, which command comes next, so the count can fall back; a command that then seems to come
-     * too early is put aside, and everything after it as well, for ever.
-     */
+ * Resubmits a command until Atomix accepts it. Atomix updates the expected sequence number from two threads without a lock, so the number can go backwards. A command that then looks early would be parked forever, along with all later ones.
+ */
     private CompletableFuture<CommandResponse> inOrder(CommandRequest request) {
         RaftSession own = raft.getSessions().getSession(session);
         if (own == null) {
@@ -169,15 +162,13 @@ final class LeaderSession {
     }
 
     /**
-     * The last command applied here when this was called, after a majority has confirmed that this
-     * node still led then: it covers every command that anybody was told of.
-     */
+ * Returns the current applied index once a majority confirms that this node still leads. The index covers every acknowledged command.
+ */
     CompletableFuture<Long> readIndex() {
         long index = applied.getAsLong();
         return confirmation.ask().thenApply(confirmed -> index);
     }
 
-    /** Whether there are entries that no majority has yet. */
     boolean isCommitting() {
         return raft.getCommitIndex() < raft.getLogWriter().getLastIndex();
     }

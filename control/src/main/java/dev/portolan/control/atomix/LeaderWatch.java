@@ -20,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Follows the roles of this node: opens a {@link LeaderSession} when it wins an election, drops it
- * when it loses one, and is the way of all others to the session, which lives on the Raft thread.
+ * Tracks this node's Raft role. Opens a {@link LeaderSession} when the node becomes leader and drops it when the node steps down. Other threads reach the session only through {@link #run}.
  */
 final class LeaderWatch {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
@@ -31,15 +30,15 @@ final class LeaderWatch {
     private final RaftNode node;
     private final RaftContext raft;
     private final LeaderState leadership;
-    // used on the Raft thread
+    // Confined to the Raft thread.
     private long begunTerm;
-    // written on the Raft thread
+    // Written on the Raft thread.
     private volatile @Nullable LeaderSession session;
 
     /**
-     * @param patience with a member that does not answer, before it is asked again
-     * @param leadership told of what is found
-     */
+ * @param patience the interval at which the backoff for unresponsive followers is reset
+ * @param leadership updated on every leadership change
+ */
     LeaderWatch(NodeName self, Duration patience, RaftNode node, LeaderState leadership) {
         this.self = self;
         this.patience = patience;
@@ -52,7 +51,9 @@ final class LeaderWatch {
         return session != null;
     }
 
-    /** On the Raft thread. The library tells of an election without rivals twice. */
+    /**
+ * Handles a role change on the Raft thread. Atomix reports an uncontested election twice; the duplicate is ignored.
+ */
     void onRole(RaftServer.Role role) {
         if (role == RaftServer.Role.LEADER && raft.getTerm() == begunTerm) {
             return;
@@ -74,17 +75,17 @@ final class LeaderWatch {
         }
     }
 
-    /** On the Raft thread: this node is about to leave. */
+    /**
+ * Drops the session at shutdown. Called on the Raft thread.
+ */
     void stop() {
         session = null;
     }
 
     /**
-     * Runs an action on the Raft thread with the session of this node's leadership.
-     *
-     * @return fails with {@link NotLeaderException} where there is none, and with what the action
-     *     throws
-     */
+ * Runs an action with the leader session on the Raft thread.
+ * @return the action's result or failure; fails with {@link NotLeaderException} if this node does not lead
+ */
     CompletableFuture<Long> run(Function<LeaderSession, CompletableFuture<Long>> action) {
         CompletableFuture<Long> result = new CompletableFuture<>();
         raft.getThreadContext()
@@ -118,10 +119,8 @@ final class LeaderWatch {
     }
 
     /**
-     * On the Raft thread, for as long as this leadership lasts: the library asks a member that has
-     * not answered less and less often, up to once a minute, and would leave one behind that has
-     * come back.
-     */
+ * Resets the followers' failure counts periodically on the Raft thread while this term lasts. Atomix backs off for up to a minute, which would leave a restarted follower behind.
+ */
     private void forgiveFailures(LeaderSession current) {
         if (session == null || node.isClosed() || current.term() != raft.getTerm()) {
             return;

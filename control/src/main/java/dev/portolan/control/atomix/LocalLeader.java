@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** This node, for as long as it leads. */
+/**
+ * Serves proposals and read-index requests while this node is the Atomix leader.
+ */
 final class LocalLeader implements Leader {
     private final LeaderWatch watch;
     private final boolean alone;
@@ -15,9 +17,9 @@ final class LocalLeader implements Leader {
     private final ReadRounds reads = new ReadRounds(this::readRound);
 
     /**
-     * @param alone without others that would have to be told
-     * @param roundPatience how long a majority may take to confirm that this node leads
-     */
+ * @param alone true if there are no followers to notify of commits
+ * @param roundPatience the time allowed for a majority to confirm the leadership
+ */
     LocalLeader(LeaderWatch watch, boolean alone, Duration roundPatience) {
         this.watch = watch;
         this.alone = alone;
@@ -44,10 +46,8 @@ final class LocalLeader implements Leader {
     }
 
     /**
-     * After a commit: lets the others apply at once, not at the next heartbeat. A round of reads
-     * carries how far the log is committed. Where more entries are on their way, the news goes with
-     * those that follow, or with the round after the last of them.
-     */
+ * Sends the new commit index in a read-index round, so that followers apply without waiting for the next heartbeat. Skipped while more entries are in flight, because later appends or the round after the last one carry the index.
+ */
     private CompletableFuture<Long> tellOthers(LeaderSession session) {
         return session.isCommitting() ? CompletableFuture.completedFuture(0L) : reads.join();
     }

@@ -16,20 +16,23 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The one type of service that the library knows here. */
+/**
+ * The Atomix primitive type of the command log, and a registry that contains only this type.
+ */
 @SuppressWarnings("rawtypes")
 final class LogType
         implements PrimitiveType<PrimitiveBuilder, PrimitiveConfig, SyncPrimitive>,
                 PrimitiveTypeRegistry {
     private static final String NAME = "portolan-log";
 
-    /** What the library has given this class until now; on disk in every log. */
+    /**
+ * The Kryo registration ID that Atomix assigns to {@code ServiceConfig}. Stored in every log, so it must not change.
+ */
     private static final int SERVICE_CONFIG_ID = 56;
 
     /**
-     * Knows the one class that is kept with a service, and it has no fields: the bytes may have
-     * come from another node inside a snapshot, and nothing else is to be made of them.
-     */
+ * A Kryo namespace with only {@code ServiceConfig}, which has no fields. The bytes may come from another node's snapshot, and must not deserialize to any other class.
+ */
     private static final Namespace CONFIGURATION =
             Namespace.builder()
                     .nextId(SERVICE_CONFIG_ID)
@@ -52,12 +55,16 @@ final class LogType
         return CONFIGURATION;
     }
 
-    /** The service's configuration as the library keeps it; it says nothing. */
+    /**
+ * Returns the empty service configuration in Atomix's serialized form.
+ */
     static byte[] configuration() {
         return CONFIGURATION.serialize(new ServiceConfig());
     }
 
-    /** How the entries of this log travel. */
+    /**
+ * Returns the wire codec for this log's entries.
+ */
     static EntryCodec entries() {
         return new EntryCodec(NAME, configuration(), LeaderSession.WRITE);
     }
@@ -83,12 +90,12 @@ final class LogType
 
     @Override
     public PrimitiveConfig newConfig() {
-        throw new UnsupportedOperationException("the log has no client");
+        throw new UnsupportedOperationException("the command log does not support Atomix clients");
     }
 
     @Override
     public PrimitiveBuilder newBuilder(
             String name, PrimitiveConfig config, PrimitiveManagementService management) {
-        throw new UnsupportedOperationException("the log has no client");
+        throw new UnsupportedOperationException("the command log does not support Atomix clients");
     }
 }

@@ -10,12 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Brings the names of new files to disk where somebody else makes the files: a file that was forced
- * is gone after a power cut all the same when its directory was not. Safe for use by many threads.
+ * Syncs a directory in which Atomix creates files. A new file can disappear in a power failure, even after its own fsync, unless its directory is synced too. Thread-safe.
  */
 final class NamesOnDisk {
     private final Path directory;
-    // guarded by this; names that were there when the directory was forced the last time
+    // Guarded by this. The directory listing at the last sync.
     private Set<Path> forced = Set.of();
 
     NamesOnDisk(Path directory) {
@@ -23,10 +22,9 @@ final class NamesOnDisk {
     }
 
     /**
-     * Forces the directory if files have come or gone since the last time.
-     *
-     * @return whether it did
-     */
+ * Syncs the directory if files were added or removed since the last call.
+ * @return true if it was synced
+ */
     synchronized boolean forceChanges() throws IOException {
         Set<Path> names;
         try (Stream<Path> files = Files.list(directory)) {

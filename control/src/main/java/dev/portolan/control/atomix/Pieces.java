@@ -8,25 +8,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the entries of the log hold: a command, or a piece of one that is too large for an entry.
- * Entries are kept small because a reader at the end of the library's log copies twice the largest
- * entry from the file each time it looks whether there is another. Pure.
- *
+ * The payload format of Atomix log entries: a whole command, or one fragment of a large command. Entries are kept small because an Atomix reader at the end of the log copies twice the maximum entry size from the file on every poll.
+ * 
  * <pre>
- * a command   term, at least 0 (8 bytes)    the command
- * a piece     complement of the term (8)    its number from 0 (4)   how many (4)   its bytes
+ * command    term (8 bytes, not negative)  payload
+ * fragment   ~term (8)  number from 0 (4)  fragment count (4)  payload
  * </pre>
- *
- * The pieces of a command are in order and right behind one another, all of one term. A leader that
- * loses its place in between leaves some without an end; they are no command.
+ * 
+ * 
+ * 
+ * <p>The fragments of a command are consecutive entries of one term. A leader that is deposed midway leaves an incomplete sequence, which is ignored.
  */
 final class Pieces {
-    /** Of a command, in one entry. */
+    /**
+ * The maximum number of command bytes in one entry.
+ */
     static final int LARGEST = 64 * 1024;
 
     private Pieces() {}
 
-    /** The content of the entries that a command becomes, in order; one where it fits. */
+    /**
+ * Returns the entry payloads for a command, in order. A small command needs only one.
+ */
     static List<byte[]> of(long term, byte[] command) {
         if (command.length <= LARGEST) {
             return List.of(
@@ -52,19 +55,19 @@ final class Pieces {
     }
 
     /**
-     * What an entry holds.
-     *
-     * @param number of the piece, from 0
-     * @param count of the pieces; 1 for a whole command
-     */
+ * A decoded entry.
+ * @param number the zero-based position within the command
+ * @param count the number of fragments; 1 for a whole command
+ */
     record Piece(Term term, int number, int count, ByteBuffer bytes) {}
 
     /**
-     * @throws IllegalStateException when nobody can have written this
-     */
+ * Decodes an entry.
+ * @throws IllegalStateException if the entry is malformed
+ */
     static Piece read(byte[] entry) {
         if (entry.length < Long.BYTES) {
-            throw new IllegalStateException("an entry of " + entry.length + " bytes");
+            throw new IllegalStateException("truncated log entry of " + entry.length + " bytes");
         }
         ByteBuffer bytes = ByteBuffer.wrap(entry);
         long term = bytes.getLong();
@@ -72,7 +75,7 @@ final class Pieces {
             return new Piece(new Term(term), 0, 1, bytes.slice());
         }
         if (bytes.remaining() < 2 * Integer.BYTES) {
-            throw new IllegalStateException("a piece of a command of " + entry.length + " bytes");
+            throw new IllegalStateException("truncated command fragment of " + entry.length + " bytes");
         }
         int number = bytes.getInt();
         int count = bytes.getInt();
@@ -81,7 +84,7 @@ final class Pieces {
                 || count < 2
                 || count > Math.ceilDiv(CommandLog.LARGEST_COMMAND, LARGEST)
                 || bytes.remaining() > LARGEST) {
-            throw new IllegalStateException("piece " + number + " of " + count + " of a command");
+            throw new IllegalStateException("invalid command fragment " + number + " of " + count);
         }
         return new Piece(new Term(~term), number, count, bytes.slice());
     }

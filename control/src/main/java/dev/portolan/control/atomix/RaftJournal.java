@@ -12,15 +12,18 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The library's journal: where its files lie, and what {@link FsyncGuard} sees of it. */
+/**
+ * Configures Atomix's journal storage and adapts its writer to {@link FsyncGuard}.
+ */
 record RaftJournal(RaftLogWriter writer, NamesOnDisk names) implements FsyncGuard.Journal {
     /**
-     * The share of the disk below which the library compacts all the time: never, for practical
-     * purposes.
-     */
+ * The fraction of free disk space below which Atomix compacts continuously. Set low enough to disable that.
+ */
     private static final double COMPACT_BELOW_FREE_DISK = 0.000_001;
 
-    /** Where the library keeps its files; makes the folder, on disk, where it is missing. */
+    /**
+ * Returns the storage configuration, durably creating the directory if it is missing.
+ */
     static RaftStorage storage(Path directory, int segmentBytes) throws IOException {
         Files.createDirectories(directory);
         Directories.force(directory.toAbsolutePath().getParent());
@@ -42,7 +45,9 @@ record RaftJournal(RaftLogWriter writer, NamesOnDisk names) implements FsyncGuar
         return writer.getLastIndex();
     }
 
-    /** The library forces what is in its files, but not the directory that has them. */
+    /**
+ * Syncs the segments and their directory; Atomix itself syncs only the segments.
+ */
     @Override
     public void force() {
         writer.flush();

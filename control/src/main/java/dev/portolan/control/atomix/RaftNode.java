@@ -28,8 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The library's server with the guards around it: {@link FsyncGuard}, {@link Ballot}, {@link
- * ReadAhead}, and a stop of the process where the library would go on with a damaged state.
+ * The Atomix Raft server with its guards: {@link FsyncGuard}, {@link Ballot} and {@link ReadAhead}. Stops the process on errors after which Atomix would continue with corrupt state.
  */
 final class RaftNode {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
@@ -37,12 +36,14 @@ final class RaftNode {
     private static final Duration CLOSING = Duration.ofSeconds(10);
     private static final int THREADS = 2;
 
-    /** The library completes a snapshot, and then compacts, ten seconds after it was taken. */
+    /**
+ * The delay before the apply thread waits for a snapshot file. Must be below the ten seconds after which Atomix completes a snapshot and compacts the log.
+ */
     private static final Duration BEFORE_COMPACTION = Duration.ofSeconds(5);
 
     /**
-     * The library sends entries until it has 32 KiB, so one of the largest may end such a batch.
-     */
+ * Atomix adds entries to a batch until it reaches 32 KiB, so a batch may end with an entry of maximum size.
+ */
     private static final int LARGEST_BULK = AtomixOptions.LARGEST_ENTRY + 256 * 1024;
 
     private final AtomixOptions options;
@@ -56,11 +57,11 @@ final class RaftNode {
     private volatile boolean closed;
 
     /**
-     * @param record of how far the log is on disk
-     * @param state what committed commands are applied to
-     * @param applied told of each
-     * @throws IOException when the folder cannot be used
-     */
+ * @param record persists the highest index synced to disk
+ * @param state receives the committed commands
+ * @param applied advanced after each command
+ * @throws IOException if the directory cannot be used
+ */
     RaftNode(
             AtomixOptions options,
             PeerTransport transport,
@@ -116,7 +117,9 @@ final class RaftNode {
                                         .schedule(BEFORE_COMPACTION, task)));
     }
 
-    /** The library's own view; most of it must be used on its thread only. */
+    /**
+ * Returns Atomix's server context. Most of it may be used only on the Raft thread.
+ */
     RaftContext raft() {
         return raft;
     }
@@ -125,7 +128,9 @@ final class RaftNode {
         return fsync;
     }
 
-    /** Does nothing any more once this node is closed. */
+    /**
+ * Returns a handler that ignores errors once this server is closed.
+ */
     FatalHandler fatal() {
         return fatal;
     }
@@ -135,12 +140,10 @@ final class RaftNode {
     }
 
     /**
-     * Puts the guards in force and looks at what is on disk; {@link #join} comes next.
-     *
-     * @param onRole called on the Raft thread
-     * @throws IllegalStateException when a guard is not in force or the folder belongs to other
-     *     peers
-     */
+ * Installs the guards and checks the stored state. Call before {@link #join}.
+ * @param onRole called on the Raft thread
+ * @throws IllegalStateException if a guard fails its self-check or the directory belongs to other peers
+ */
     void guard(Consumer<RaftServer.Role> onRole) {
         checkGuards();
         checkPeers();
@@ -157,7 +160,9 @@ final class RaftNode {
         raft.addRoleChangeListener(onRole);
     }
 
-    /** Takes this node's place among its peers, in the background. */
+    /**
+ * Forms or rejoins the Raft cluster in the background.
+ */
     void join() {
         Set<MemberId> members =
                 options.peers().stream()
@@ -169,46 +174,47 @@ final class RaftNode {
                         .whenComplete((done, error) -> {
                             if (error != null) {
                                 fatal.stop(
-                                        "this node could not take its place in the control cluster",
+                                        "this node could not join the control cluster",
                                         error);
                             }
                         });
     }
 
     /**
-     * On the Raft thread: begins the leadership that this node has just won.
-     *
-     * @return completes on the Raft thread
-     */
+ * Opens the session for a term that this node has just won. Called and completed on the Raft thread.
+ */
     CompletableFuture<LeaderSession> beginLeadership() {
         return LeaderSession.begin(raft, fsync, applied::get, type);
     }
 
-    /** On the Raft thread, before a leadership is used: whether it acknowledges from disk alone. */
+    /**
+ * Returns true if the guards are active and the session's first entry is on disk; otherwise reports a fatal error. Called on the Raft thread before a new leader serves requests.
+ */
     boolean isGuarded(LeaderSession begun) {
         fsync.beforeApply(begun.term(), raft.getLogWriter().getLastIndex());
         if (peers.isGuarded() && begun.isForced()) {
             return true;
         }
         fatal.stop(
-                "entries are acknowledged that are not on disk",
+                "the fsync guard is not active: entries could be acknowledged before they are on disk",
                 new IllegalStateException(
                         "guarded=" + peers.isGuarded() + " forced=" + begun.isForced()));
         return false;
     }
 
     /**
-     * Nothing is fatal from here on.
-     *
-     * @return whether this is the first call
-     */
+ * Marks the server as closed, which suppresses fatal errors.
+ * @return true on the first call
+ */
     synchronized boolean beginClose() {
         boolean first = !closed;
         closed = true;
         return first;
     }
 
-    /** Leaves without a word. */
+    /**
+ * Stops the server without notifying its peers.
+ */
     void close(Runnable onRaftThread) {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         raft.getThreadContext()
@@ -222,12 +228,14 @@ final class RaftNode {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("log=closing cause=\"the Raft thread does not answer\"", e);
+            LOG.warn("log=closing cause=\"the Raft thread does not respond\"", e);
         }
         raft.close();
     }
 
-    /** On the Raft thread. What is committed is never cut off. */
+    /**
+ * Lowers the durable index before a truncation, but never below the commit index. Called on the Raft thread.
+ */
     private void beforeCut(long lastKept) {
         record.lower(Math.max(lastKept, raft.getCommitIndex()));
     }
@@ -235,20 +243,17 @@ final class RaftNode {
     private void checkGuards() {
         if (raft.getStorage().storageLevel() != StorageLevel.DISK) {
             throw new IllegalStateException(
-                    "the journal is not on disk but " + raft.getStorage().storageLevel());
+                    "the journal must use storage level DISK, not " + raft.getStorage().storageLevel());
         }
         long before = fsync.forced();
         fsync.beforeConfirm(raft.getTerm());
         if (fsync.forced() != before + 1) {
-            throw new IllegalStateException("the journal was not forced to disk when asked to");
+            throw new IllegalStateException("self-check failed: the fsync guard did not sync the journal");
         }
         long last = raft.getLogWriter().getLastIndex();
         if (record.confirmed() < last) {
             throw new IllegalStateException(
-                    "entry "
-                            + last
-                            + " was forced to disk, and the record of that says "
-                            + record.confirmed());
+                    "self-check failed: entry " + last + " was synced, but the recorded durable index is " + record.confirmed());
         }
     }
 
@@ -263,12 +268,7 @@ final class RaftNode {
                         .collect(Collectors.toSet());
         if (!known.isEmpty() && !known.equals(given)) {
             throw new IllegalStateException(
-                    options.directory()
-                            + " belongs to a control cluster of "
-                            + known
-                            + ", but the settings name "
-                            + given
-                            + "; give the peers that it was made with");
+                    options.directory() + " belongs to a control cluster of " + known + ", but the settings list " + given + "; configure the peers that it was created with");
         }
     }
 }

@@ -30,8 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The library's messages between servers, over our own connections, with the two guards that it
- * lacks: {@link GuardedAppends} and {@link GuardedVotes}.
+ * Atomix's server-to-server protocol over Portolan's {@link PeerTransport}. Adds the durability that Atomix lacks through {@link GuardedAppends} and {@link GuardedVotes}.
  */
 final class RaftPeers extends ServersAlone {
     private final PeerTransport transport;
@@ -54,12 +53,16 @@ final class RaftPeers extends ServersAlone {
         this.bulkTimeout = bulkTimeout;
     }
 
-    /** Must be called once, before the transport starts. */
+    /**
+ * Connects the guards to the server. Must be called once, before the transport starts.
+ */
     void guardWith(FsyncGuard fsync, GuardedAppends.Server server) {
         appends.guardWith(fsync, server);
     }
 
-    /** Whether the server's handler of entries stands behind the guard. */
+    /**
+ * Returns true if the guard for AppendEntries is installed.
+ */
     boolean isGuarded() {
         return appends.isGuarded();
     }
@@ -83,9 +86,7 @@ final class RaftPeers extends ServersAlone {
         if (!votes.mayAsk(request)) {
             return CompletableFuture.failedFuture(
                     new IllegalStateException(
-                            "this node has given its vote of term "
-                                    + request.term()
-                                    + " to somebody else"));
+                            "this node has already voted for another candidate in term " + request.term()));
         }
         return send(memberId, RaftMessages.VOTE, request, electionTimeout);
     }

@@ -8,12 +8,9 @@ import java.lang.reflect.Field;
 import java.util.List;
 
 /**
- * What the library's readers of the journal hold in memory beyond the entry that they are at. When
- * a follower's log is cut and written anew, as that of a leader that comes back is, the library
- * winds back only the readers that are past the cut. One before it goes on from memory: it hands
- * out entries that were never committed, and then finds itself in the middle of an entry and reads
- * nothing more, so that the node applies nothing until it is restarted. Therefore what they hold is
- * dropped after every cut. Used on the Raft thread only.
+ * A workaround for stale read-ahead buffers in Atomix's journal readers.
+ * 
+ * <p>When a follower's log is truncated and rewritten, as happens to a returning leader, Atomix rewinds only the readers past the truncation point. An earlier reader continues from its buffer, returns entries that were never committed, and then stalls in the middle of an entry until the node restarts. This class discards the buffers after every truncation. Confined to the Raft thread.
  */
 final class ReadAhead {
     private final List<JournalReader<?>> readers;
@@ -23,10 +20,9 @@ final class ReadAhead {
     }
 
     /**
-     * The readers of a server: that of its role and that of its state machine.
-     *
-     * @throws IllegalStateException when the library is not the one that is known
-     */
+ * Returns a guard for the readers of the server's role and of its state machine. The latter is found by reflection.
+ * @throws IllegalStateException if the Atomix version lacks the expected field
+ */
     static ReadAhead of(RaftContext raft) {
         try {
             Field reader = RaftServiceManager.class.getDeclaredField("reader");
@@ -34,13 +30,15 @@ final class ReadAhead {
             if (reader.get(raft.getServiceManager()) instanceof JournalReader<?> applied) {
                 return new ReadAhead(List.of(raft.getLogReader(), applied));
             }
-            throw new IllegalStateException("the state machine's reader is " + reader.getType());
+            throw new IllegalStateException("unsupported Atomix version: RaftServiceManager.reader has type " + reader.getType());
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the state machine's reader is not to be found", e);
+            throw new IllegalStateException("unsupported Atomix version: cannot access RaftServiceManager.reader", e);
         }
     }
 
-    /** Makes every reader read its next entry from the journal as it is now. */
+    /**
+ * Makes every reader reload its next entry from the journal.
+ */
     void drop() {
         readers.forEach(reader -> reader.reset(reader.getNextIndex()));
     }

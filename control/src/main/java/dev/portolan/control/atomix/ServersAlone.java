@@ -26,15 +26,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The half of the library's protocol between servers that stands unused here: what it calls clients
- * does not exist, so no such request is sent, and none accepted. Handlers are taken and dropped,
- * and none is taken back: the transport ends as a whole, after the server.
+ * Stubs for the unused parts of Atomix's server protocol. Portolan runs no Atomix clients, so client requests fail and their handlers are ignored. Unregistering does nothing, because the transport is closed as a whole.
  */
 abstract class ServersAlone implements RaftServerProtocol {
     private static <R> CompletableFuture<R> noClients() {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException(
-                        "commands and reads go through the leader's own handler"));
+                        "Atomix client requests are not supported; commands and reads use the leader session"));
     }
 
     @Override
@@ -80,7 +78,7 @@ abstract class ServersAlone implements RaftServerProtocol {
     @Override
     public void publish(MemberId memberId, PublishRequest request) {
         throw new UnsupportedOperationException(
-                "watches are fed from what is applied, not from the library's events");
+                "Atomix session events are not supported; watches are fed by the state machine");
     }
 
     @Override

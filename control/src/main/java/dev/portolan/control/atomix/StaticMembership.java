@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The members that the settings name, for ever: Raft itself finds out who answers. Without gossip
- * nobody is declared gone behind Raft's back, which would close sessions and start elections.
+ * An Atomix membership service with a fixed list of nodes. Failure detection is left to Raft: Atomix's gossip could declare a node dead, which would close sessions and start elections.
  */
 final class StaticMembership implements ClusterMembershipService {
     private final Member local;
@@ -55,11 +54,11 @@ final class StaticMembership implements ClusterMembershipService {
 
     @Override
     public void addListener(ClusterMembershipEventListener listener) {
-        // nothing ever happens
+        // The membership never changes.
     }
 
     @Override
     public void removeListener(ClusterMembershipEventListener listener) {
-        // nothing ever happens
+        // The membership never changes.
     }
 }

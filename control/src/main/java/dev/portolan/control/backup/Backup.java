@@ -14,30 +14,20 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Everything that a control cluster remembered at one point of its log. As a file it is a snapshot
- * file whose content begins with the label, so that every byte of it is covered by a checksum, and
- * a file that ends early is told from a whole one.
+ * The state of a control cluster at one log index, with metadata. The file uses the snapshot format with the metadata before the state, so checksums cover every byte and truncation is detected.
  */
 public record Backup(BackupLabel label, FederationState state) {
     public Backup {
         if (!label.revision().equals(state.revision()) || label.objects() != state.size()) {
             throw new IllegalArgumentException(
-                    "the label says revision "
-                            + label.revision()
-                            + " with "
-                            + label.objects()
-                            + " objects, the state is revision "
-                            + state.revision()
-                            + " with "
-                            + state.size());
+                    "the metadata has revision " + label.revision() + " with " + label.objects() + " objects, but the state has revision " + state.revision() + " with " + state.size());
         }
     }
 
     /**
-     * Writes it to {@code target}, which stays open. Encodes piece by piece on the calling thread.
-     *
-     * @throws IOException when {@code target} fails
-     */
+ * Streams the backup to {@code target} on the calling thread, and leaves the stream open.
+ * @throws IOException if writing to {@code target} fails
+ */
     public void write(OutputStream target) throws IOException {
         try {
             SnapshotArchive.write(
@@ -52,7 +42,9 @@ public record Backup(BackupLabel label, FederationState state) {
         }
     }
 
-    /** How many objects there are of each type, in the order of their names. */
+    /**
+ * Returns the number of objects of each resource type, sorted by type name.
+ */
     public Map<String, Integer> objectsByType() {
         Map<String, Integer> counts = new TreeMap<>();
         for (ResourceType type : state.types()) {

@@ -20,31 +20,29 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Backups as files. What has a backup's name is whole and on disk, or it is not there. */
+/**
+ * Reads, verifies and writes backup files. A file appears under its final name only when it is complete and on disk.
+ */
 public final class BackupFile {
     private static final String REMEDY = "use another copy of it, or another backup";
     private static final String UNFINISHED = ".unfinished";
 
     private BackupFile() {}
 
-    /** What is done with a backup's content. */
     private interface Reader<T> {
         T read(InputStream content) throws IOException;
     }
 
     /**
-     * Writes a backup under another name, reads it back, and renames it once it is on disk. Only
-     * its owner may read it: it holds every Secret.
-     *
-     * @param content the bytes of {@link Backup#write}
-     * @throws BackupException when the file is there already or cannot be written, or when what
-     *     came is no whole backup; nothing of it stays
-     */
+ * Writes a backup to a temporary file, syncs and verifies it, and renames it. Only the owner can read the file, because it holds every Secret.
+ * @param content the output of {@link Backup#write}
+ * @throws BackupException if the file exists or cannot be written, or the content is incomplete; the temporary file is removed
+ */
     public static BackupLabel write(Path file, SnapshotFiles.Content content) {
         Path whole = file.toAbsolutePath();
         if (Files.exists(whole)) {
             throw new BackupException(
-                    file + " exists, and is not written over: give the backup another name");
+                    file + " already exists and will not be overwritten: choose another name");
         }
         Path unfinished = whole.resolveSibling(whole.getFileName() + UNFINISHED);
         try {
@@ -57,7 +55,7 @@ public final class BackupFile {
         } catch (IOException e) {
             delete(unfinished, e);
             throw new BackupException(
-                    file + " cannot be written (" + e.getMessage() + "): choose another place", e);
+                    file + " cannot be written (" + e.getMessage() + "): choose another location", e);
         } catch (RuntimeException e) {
             delete(unfinished, e);
             throw e;
@@ -65,11 +63,9 @@ public final class BackupFile {
     }
 
     /**
-     * Reads a backup and with that checks all of it: every checksum, and that this version
-     * understands every object.
-     *
-     * @throws BackupException when it is damaged, incomplete, something else, or of a newer format
-     */
+ * Reads a backup, which verifies every checksum and that this version can decode the state.
+ * @throws BackupException if the file is damaged, incomplete, not a backup, or in a newer format
+ */
     public static Backup read(Path file) {
         return with(
                 file,
@@ -78,10 +74,9 @@ public final class BackupFile {
     }
 
     /**
-     * Reads a backup's label, and checks every checksum; in little memory.
-     *
-     * @throws BackupException as {@link #read}
-     */
+ * Verifies every checksum without loading the state into memory, and returns the metadata.
+ * @throws BackupException in the same cases as {@link #read}
+ */
     public static BackupLabel check(Path file) {
         return with(
                 file,
@@ -109,11 +104,7 @@ public final class BackupFile {
             return check(unfinished);
         } catch (BackupException e) {
             throw new BackupException(
-                    file
-                            + " is not made, since it would not be whole: try again, elsewhere if"
-                            + " the disk is at fault ("
-                            + e.getMessage()
-                            + ")",
+                    file + " was not created because verification failed: try again, on another disk if this one is faulty (" + e.getMessage() + ")",
                     e);
         }
     }
@@ -134,16 +125,13 @@ public final class BackupFile {
             throw new BackupException(String.valueOf(e.getMessage()), e);
         } catch (FormatException e) {
             throw new BackupException(
-                    file
-                            + " holds what this version does not know ("
-                            + e.getMessage()
-                            + "): use the version that wrote it, or a newer one",
+                    file + " contains data that this version cannot read (" + e.getMessage() + "): use the version that wrote it, or a newer one",
                     e);
         } catch (IllegalArgumentException e) {
             throw new BackupException(
-                    file + " contradicts itself (" + e.getMessage() + "): " + REMEDY, e);
+                    file + " is inconsistent (" + e.getMessage() + "): " + REMEDY, e);
         } catch (NoSuchFileException e) {
-            throw new BackupException("there is no file " + file, e);
+            throw new BackupException(file + " does not exist", e);
         } catch (IOException e) {
             throw new BackupException(file + " cannot be read: " + e.getMessage(), e);
         }

@@ -12,15 +12,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * What a backup is of; it stands before the state.
- *
+ * The header that describes a backup and precedes the state in the file.
  * @param cluster the name of the control cluster
- * @param taken when that was its state
- * @param complete whether everything is in it that anybody had been acknowledged by then; not known
- *     of the files of one node of several
- * @param index every entry of the log up to this one is in it
- * @param confirmed every entry up to this one was known to be on a majority's disks; those behind
- *     it may never have been acknowledged to anybody
+ * @param taken the time at which the cluster had this state
+ * @param complete true if the backup contains every write acknowledged by then; false for a backup from one node's files, where this is unknown
+ * @param index the log index up to which all entries are included
+ * @param confirmed the last index known to be committed; later entries may never have been acknowledged
  */
 public record BackupLabel(
         String cluster,
@@ -30,7 +27,9 @@ public record BackupLabel(
         LogIndex confirmed,
         Revision revision,
         int objects) {
-    /** Unlike any first byte of a state, so that a node's own snapshot is told from a backup. */
+    /**
+ * Differs from the first byte of any encoded state, which distinguishes a backup from a node's snapshot.
+ */
     private static final byte MARK = 'B';
 
     private static final int FORMAT = 1;
@@ -38,15 +37,13 @@ public record BackupLabel(
     public BackupLabel {
         if (confirmed.compareTo(index) > 0) {
             throw new IllegalArgumentException(
-                    "entries up to "
-                            + confirmed.value()
-                            + " are confirmed, but only those up to "
-                            + index.value()
-                            + " are there");
+                    "committed index " + confirmed.value() + " is beyond the last index " + index.value());
         }
     }
 
-    /** How many entries are in it of which nobody knows whether they were confirmed. */
+    /**
+ * Returns the number of included entries that are not known to be committed.
+ */
     public long unconfirmed() {
         return index.value() - confirmed.value();
     }
@@ -66,16 +63,15 @@ public record BackupLabel(
     }
 
     /**
-     * @param file names the source to people
-     * @throws BackupException when something else stands there
-     */
+ * Reads the metadata from the start of a backup's content.
+ * @param file the path for error messages
+ * @throws BackupException if the content is not a backup in a supported format
+ */
     static BackupLabel read(InputStream source, Path file) throws IOException {
         DataInputStream in = new DataInputStream(source);
         if (in.readByte() != MARK) {
             throw new BackupException(
-                    file
-                            + " is a node's own snapshot, not a backup: make one of the node's"
-                            + " directory by portolan backup create --data-dir");
+                    file + " is a node's own snapshot, not a backup: to back up the node's directory, run portolan backup create --data-dir");
         }
         int format = in.readInt();
         if (format != FORMAT) {

@@ -11,8 +11,7 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /**
- * Backups of a node that runs. The state never changes, only its successor differs, so that it is
- * encoded on the caller's thread while the node goes on.
+ * Takes backups of a running node. The state is immutable, so it is encoded on the caller's thread while the node continues to apply writes.
  */
 public final class OnlineBackups implements Backups {
     private final String cluster;
@@ -21,9 +20,9 @@ public final class OnlineBackups implements Backups {
     private final InstantSource clock;
 
     /**
-     * @param confirm an index that covers everything acknowledged so far, once the state does
-     * @param state the newest of this node
-     */
+ * @param confirm obtains a read index and waits until it is applied locally
+ * @param state supplies the latest local state
+ */
     public OnlineBackups(
             String cluster,
             Supplier<LogIndex> confirm,

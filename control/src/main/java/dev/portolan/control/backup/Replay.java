@@ -17,13 +17,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Applies the entries of a log that nobody leads any more. One node's files do not say which of
- * them a majority had. But a write that names the revision which it was based on was made by
- * somebody who had seen that revision, and nobody sees what a majority does not have: so everything
- * up to the change of that revision was confirmed. Used by one thread.
+ * Replays the log of a stopped node and infers a lower bound for its commit index, which one node's files do not record.
+ * 
+ * <p>Clients see only committed revisions. A successful write with a revision precondition therefore shows that the log was committed up to the entry that produced that revision. Not thread-safe.
  */
 public final class Replay {
-    /** Changes that are not known to be confirmed, by the entry that made them. */
+    /**
+ * The log index of each revision that is not yet known to be committed.
+ */
     private final TreeMap<Revision, LogIndex> changes = new TreeMap<>();
 
     private FederationState state;
@@ -31,9 +32,8 @@ public final class Replay {
     private LogIndex confirmed;
 
     /**
-     * @param index the last entry that is in {@code state}, which comes from a snapshot: a majority
-     *     had it
-     */
+ * @param index the last entry included in {@code state}, which is committed because the state comes from a snapshot
+ */
     public Replay(FederationState state, LogIndex index) {
         this.state = state;
         this.index = index;
@@ -41,10 +41,9 @@ public final class Replay {
     }
 
     /**
-     * Applies the next command, unless the snapshot has it.
-     *
-     * @throws dev.portolan.control.state.FormatException when a newer version has written it
-     */
+ * Applies the next command, unless the snapshot already includes it.
+ * @throws dev.portolan.control.state.FormatException if a newer version wrote the command
+ */
     public void apply(LogIndex entry, Term term, byte[] encoded) {
         if (entry.compareTo(index) <= 0) {
             return;
@@ -71,12 +70,16 @@ public final class Replay {
         return state;
     }
 
-    /** The last entry that was applied. */
+    /**
+ * Returns the index of the last applied entry.
+ */
     public LogIndex index() {
         return index;
     }
 
-    /** The last entry of which it is certain that a majority had it. */
+    /**
+ * Returns the last index known to be committed.
+ */
     public LogIndex confirmed() {
         return confirmed;
     }
@@ -86,7 +89,9 @@ public final class Replay {
                 || result instanceof Result.Planned(PlanCommitter.Committed _);
     }
 
-    /** The revisions that whoever made the command had seen. */
+    /**
+ * Returns the revisions in the command's preconditions, which its sender must have read.
+ */
     private static Stream<Revision> seen(Command command) {
         if (command instanceof Command.Transact transact) {
             return transact.writes().stream().map(Replay::expected).flatMap(Optional::stream);

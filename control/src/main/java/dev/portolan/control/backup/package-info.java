@@ -1,7 +1,5 @@
 /**
- * Backups of the control cluster's state: one file that says what it is of, can be checked without
- * being used, and is what a new control cluster starts from. Taken from a running node, or from
- * what a stopped one has on disk.
+ * Backups of the control cluster's state. A backup is a single self-describing file that can be verified offline and restored into a new control cluster. The source is a running node or the data directory of a stopped one.
  */
 @NullMarked
 package dev.portolan.control.backup;

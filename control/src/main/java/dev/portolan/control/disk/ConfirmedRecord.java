@@ -7,22 +7,26 @@ import java.time.Duration;
 import java.util.zip.CRC32;
 
 /**
- * How far this node has said that its log is on disk, in a file of its own: a log that ends before
- * that has lost entries which others count on. Written after every fsync of the journal, so exact
- * after a crash of the process; itself forced within {@link #LAG}, so that after a power cut only
- * what was confirmed in that last moment is not covered. Two places are written in turn, so that
- * one of them is always whole. Thread-safe.
+ * A small file that stores the highest log index this node has acknowledged as durable. If the journal ends before that index at startup, the node has lost entries that may count towards a quorum.
+ * 
+ * <p>The file is written after every fsync of the journal, so it is exact after a process crash. It is synced every {@link #LAG}, so a power loss can only lose the updates of the last interval. Writes alternate between two slots, so one slot is always intact. Thread-safe.
  */
 public final class ConfirmedRecord implements AutoCloseable {
-    /** How much later than the journal the record may reach the disk. */
+    /**
+ * The interval between background syncs, and thus the time by which this file may lag the journal.
+ */
     public static final Duration LAG = Duration.ofMillis(100);
 
     private static final int FORMAT = 1;
 
-    /** Checksum, format, number of the writing, index. */
+    /**
+ * A slot holds a checksum, the format version, a sequence number and the index.
+ */
     private static final int SLOT = Long.BYTES + Integer.BYTES + 2 * Long.BYTES;
 
-    /** One place each in a sector of its own, which a disk writes whole. */
+    /**
+ * Puts each slot in its own sector, because disks write a sector atomically.
+ */
     private static final int APART = 4_096;
 
     private final String name;
@@ -35,7 +39,7 @@ public final class ConfirmedRecord implements AutoCloseable {
     private long confirmed;
     private boolean unforced;
     private final Object forcing = new Object();
-    // guarded by forcing
+    // guarded by syncLock
     private boolean closed;
 
     private record Slot(long writing, long index) {}
@@ -47,19 +51,17 @@ public final class ConfirmedRecord implements AutoCloseable {
     }
 
     /**
-     * Opens the record of a node, and holds the node's journal against it. Somebody must run {@link
-     * #forceNowAndThen}.
-     *
-     * @param last entry of the journal as it was found; 0 where nothing was
-     * @param end says in words where that is and why
-     * @throws IllegalStateException when the journal ends too early, or is there without a record
-     */
+ * Opens or creates the file and verifies that the journal reaches the stored index. The caller must run {@link #forceNowAndThen} on a background thread.
+ * @param last the last index found in the journal, or 0 if it is empty
+ * @param end a description of where and why the journal ends, for the error message
+ * @throws IllegalStateException if the journal ends too early, or this file is corrupt, or is missing although the journal has entries
+ */
     public static ConfirmedRecord open(
             Disk disk, String name, long last, String end, FatalHandler fatal) throws IOException {
         boolean isNew = !disk.names().contains(name);
         if (isNew && last > 0) {
             throw LostLog.because(
-                    disk.describe(name) + " is missing beside a journal of " + last + " entries");
+                    disk.describe(name) + " is missing although the journal has " + last + " entries");
         }
         if (isNew) {
             ByteBuffer first = ByteBuffer.allocate(2 * APART);
@@ -72,10 +74,7 @@ public final class ConfirmedRecord implements AutoCloseable {
             record.read();
             if (last < record.confirmed) {
                 throw LostLog.because(
-                        end
-                                + ", but this node has confirmed entries up to "
-                                + record.confirmed
-                                + ": its end is lost");
+                        end + ", but this node has confirmed entries up to " + record.confirmed + ": the tail of the log is lost");
             }
             return record;
         } catch (IOException | RuntimeException e) {
@@ -85,9 +84,8 @@ public final class ConfirmedRecord implements AutoCloseable {
     }
 
     /**
-     * Opens a record of something that it does no harm to know late or not at all: 0 where it is
-     * missing or damaged.
-     */
+ * Opens a file whose index is only a hint and may safely be stale. A missing or corrupt file reads as 0.
+ */
     public static ConfirmedRecord hint(Disk disk, String name, FatalHandler fatal)
             throws IOException {
         DiskFile file = disk.names().contains(name) ? disk.open(name) : disk.create(name);
@@ -100,14 +98,18 @@ public final class ConfirmedRecord implements AutoCloseable {
         return record;
     }
 
-    /** After everything up to {@code index} was forced to disk. */
+    /**
+ * Raises the stored index. Call this after the journal has been synced up to {@code index}.
+ */
     public synchronized void raise(long index) {
         if (index > confirmed) {
             write(index);
         }
     }
 
-    /** On disk when it returns: before entries after {@code index} may be cut off for others. */
+    /**
+ * Lowers the stored index and syncs the file. Call this before truncating the entries after {@code index}.
+ */
     public synchronized void lower(long index) {
         if (index < confirmed) {
             write(index);
@@ -121,7 +123,9 @@ public final class ConfirmedRecord implements AutoCloseable {
         return confirmed;
     }
 
-    /** Returns when the record is closed. */
+    /**
+ * Syncs pending writes every {@link #LAG}. Blocks until the file is closed.
+ */
     public void forceNowAndThen() {
         try {
             do {
@@ -149,13 +153,15 @@ public final class ConfirmedRecord implements AutoCloseable {
         Slot second = readSlot(1);
         Slot newest = first.writing() > second.writing() ? first : second;
         if (newest.writing() == 0) {
-            throw LostLog.because(name + " is damaged, or of another version");
+            throw LostLog.because(name + " is damaged or has an unsupported format");
         }
         writing = newest.writing();
         confirmed = newest.index();
     }
 
-    /** Writing 0 for one that is not whole. */
+    /**
+ * Reads a slot. A missing or torn slot has sequence number 0.
+ */
     private Slot readSlot(int place) throws IOException {
         long position = (long) place * APART;
         if (file.size() < position + SLOT) {
@@ -193,7 +199,9 @@ public final class ConfirmedRecord implements AutoCloseable {
         return crc.getValue();
     }
 
-    /** Those who raise the record do not wait for the disk. */
+    /**
+ * Syncs outside the monitor, so that {@link #raise} does not wait for the disk. Returns false once closed.
+ */
     private boolean forceIfNeeded() {
         boolean isNeeded;
         synchronized (this) {

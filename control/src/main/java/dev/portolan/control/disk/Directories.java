@@ -11,7 +11,9 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** The directories that the state lies in. */
+/**
+ * File system operations on the directories that hold a control node's state.
+ */
 public final class Directories {
     private static final Set<PosixFilePermission> OWNER_ALONE =
             PosixFilePermissions.fromString("rwx------");
@@ -19,17 +21,15 @@ public final class Directories {
     private Directories() {}
 
     /**
-     * Makes a directory where it is missing, with those above it. What is made its owner alone can
-     * enter: the state has Secrets in it.
-     */
+ * Creates a directory and any missing parents with mode 0700, because the state contains Secrets.
+ */
     public static void make(Path directory) throws IOException {
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OWNER_ALONE));
     }
 
     /**
-     * Forces the entries of a directory to disk: without it a new file may be gone after a power
-     * cut.
-     */
+ * Calls fsync on a directory. Without it, a newly created file can disappear in a power loss.
+ */
     public static void force(@Nullable Path directory) throws IOException {
         if (directory != null) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

@@ -9,7 +9,9 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Keeps a second process out of a data directory for as long as this one lives. */
+/**
+ * An exclusive file lock that keeps other processes out of a data directory until it is closed or this process exits.
+ */
 public final class DirectoryLock implements AutoCloseable {
     private final FileChannel channel;
 
@@ -18,8 +20,9 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * @throws IllegalStateException when another process, or this one, has the directory already
-     */
+ * Locks the directory, creating it if necessary.
+ * @throws IllegalStateException if this or another process already holds the lock
+ */
     public static DirectoryLock of(Path directory) throws IOException {
         Directories.make(directory);
         FileChannel channel =

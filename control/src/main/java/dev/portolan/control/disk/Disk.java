@@ -5,38 +5,52 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A folder of files, in the steps that a crash can come between. What is not forced may be gone
- * after a power cut: a file's content by {@link DiskFile#force}, its name by {@link #forceNames}.
- * Safe for use by many threads.
+ * A flat directory of files, abstracted so that tests can inject a crash between any two operations. A file's content survives a power loss only after {@link DiskFile#force}, and its directory entry only after {@link #forceNames}. Thread-safe.
  */
 public interface Disk {
-    /** The files that there are. */
+    /**
+ * Returns the names of all files.
+ */
     List<String> names() throws IOException;
 
-    /** A new, empty file; takes the place of one that has the name. */
+    /**
+ * Creates an empty file, replacing any file with the same name.
+ */
     DiskFile create(String name) throws IOException;
 
-    /** A file that is there, to read and write. */
+    /**
+ * Opens an existing file for reading and writing.
+ */
     DiskFile open(String name) throws IOException;
 
-    /** Takes the place of a file that has the new name. */
+    /**
+ * Renames a file atomically, replacing any file named {@code to}.
+ */
     void rename(String from, String to) throws IOException;
 
-    /** Does nothing where there is no such file. */
+    /**
+ * Deletes a file if it exists.
+ */
     void delete(String name) throws IOException;
 
+/**
+ * Makes all earlier creations, renames and deletions durable.
+ */
     void forceNames() throws IOException;
 
-    /** The bytes that can still be written, about. */
+    /**
+ * Returns an estimate of the usable space.
+ */
     long free() throws IOException;
 
-    /** Names a file to people; the folder itself where the name is empty. */
+    /**
+ * Returns a file's path for use in messages, or the directory's path if {@code name} is empty.
+ */
     String describe(String name);
 
     /**
-     * Writes a whole small file: after a crash there is this one or the one before, never a part.
-     * On disk when it returns.
-     */
+ * Replaces a small file and syncs it. After a crash the file has either its old or its new content.
+ */
     default void replace(String name, ByteBuffer content) throws IOException {
         String fresh = name + ".new";
         try (DiskFile file = create(fresh)) {

@@ -5,8 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.Locale;
 
 /**
- * What becomes of a failure of the disk: the process ends, and its last words say what to do. What
- * a disk has after it failed once is unknown, even where it seems to work again. For any thread.
+ * Fail-stop handling of disk errors: stops the process with a message that tells the operator what to do. There is no retry, because a disk's content is unknown after an I/O error even if later calls succeed. Thread-safe.
  */
 public final class DiskFailure {
     private static final long MEBIBYTE = 1024 * 1024;
@@ -21,9 +20,10 @@ public final class DiskFailure {
     }
 
     /**
-     * @param what has failed, as a sentence's beginning
-     * @return to be thrown, for where the process does not end at once
-     */
+ * Marks the disk as failed and calls the fatal handler.
+ * @param what the failed operation, which starts the message
+ * @return an exception for the caller to throw, in case the process does not exit immediately
+ */
     public UncheckedIOException stop(String what, IOException cause) {
         isStopped = true;
         fatal.stop(what + ": " + advice(cause), cause);
@@ -31,23 +31,24 @@ public final class DiskFailure {
     }
 
     /**
-     * @throws IllegalStateException after a failure
-     */
+ * Throws {@link IllegalStateException} if the disk has failed before.
+ */
     public void check() {
         if (isStopped) {
             throw new IllegalStateException(disk.describe("") + " has failed before");
         }
     }
 
-    /** The cause, and what to do about it. */
+    /**
+ * Describes the cause and the remedy.
+ */
     private String advice(IOException cause) {
         String folder = disk.describe("");
         String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         return isFull(reason)
-                ? "%s. %s is left for %s: make room, then start this node again"
+                ? "%s. %s is left for %s: free some space, then restart this node"
                         .formatted(reason, free(), folder)
-                : ("%s. What %s has on disk is unknown from here on: look for errors of the disk in"
-                                + " the system's log, and start this node again when it is sound")
+                : ("%s. The content of %s is now unknown: check the system log for disk errors, and restart this node once the disk is healthy")
                         .formatted(reason, folder);
     }
 
@@ -59,7 +60,9 @@ public final class DiskFailure {
         }
     }
 
-    /** Java has no type for it. */
+    /**
+ * Matches on the message, because Java has no exception type for ENOSPC or EDQUOT.
+ */
     private static boolean isFull(String reason) {
         String words = reason.toLowerCase(Locale.ROOT);
         return words.contains("no space left") || words.contains("quota exceeded");

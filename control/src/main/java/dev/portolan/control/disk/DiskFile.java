@@ -3,21 +3,26 @@ package dev.portolan.control.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file of a {@link Disk}. For one thread at a time. */
+/**
+ * An open file on a {@link Disk}. Not thread-safe.
+ */
 public interface DiskFile extends AutoCloseable {
     long size() throws IOException;
 
-    /** Writes all of {@code bytes} from {@code position} on. */
+    /**
+ * Writes all remaining bytes, starting at {@code position}.
+ */
     void write(ByteBuffer bytes, long position) throws IOException;
 
     /**
-     * Fills {@code target} from {@code position} on.
-     *
-     * @throws java.io.EOFException when the file ends before that
-     */
+ * Fills {@code target} with the bytes starting at {@code position}.
+ * @throws java.io.EOFException if the file is too short
+ */
     void read(ByteBuffer target, long position) throws IOException;
 
-    /** Returns when everything written is on disk. */
+    /**
+ * Blocks until all earlier writes are durable.
+ */
     void force() throws IOException;
 
     @Override

@@ -1,13 +1,13 @@
 package dev.portolan.control.disk;
 
 /**
- * Ends the process: called when going on could lose or corrupt what was acknowledged. May be called
- * more than once.
+ * A callback that stops the process when continuing could lose or corrupt acknowledged writes. It may be called more than once.
  */
 @FunctionalInterface
 public interface FatalHandler {
     /**
-     * @param what in one sentence
-     */
+ * Stops the process.
+ * @param what a one-sentence description of the failure
+ */
     void stop(String what, Throwable cause);
 }

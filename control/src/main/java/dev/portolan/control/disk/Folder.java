@@ -11,7 +11,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A real folder. */
+/**
+ * A {@link Disk} backed by a directory of the local file system.
+ */
 public final class Folder implements Disk {
     private final Path path;
 
@@ -19,7 +21,9 @@ public final class Folder implements Disk {
         this.path = path;
     }
 
-    /** Makes the folder, on disk, where it is missing. */
+    /**
+ * Opens the directory at {@code path}. A missing directory is created and synced.
+ */
     public static Folder at(Path path) throws IOException {
         Path whole = path.toAbsolutePath();
         make(whole);
@@ -35,7 +39,9 @@ public final class Folder implements Disk {
         }
     }
 
-    /** A file anywhere, to read alone. */
+    /**
+ * Opens a file at any path for reading only.
+ */
     public static DiskFile read(Path file) throws IOException {
         return new ChannelFile(FileChannel.open(file, StandardOpenOption.READ));
     }

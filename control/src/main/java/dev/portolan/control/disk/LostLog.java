@@ -1,18 +1,17 @@
 package dev.portolan.control.disk;
 
-/** What is said when a node's log is not what it was, before anything is changed. */
+/**
+ * The startup error for a node whose log is corrupt or incomplete, with recovery instructions.
+ */
 public final class LostLog {
     private LostLog() {}
 
     /**
-     * @param what has been found
-     */
+ * Returns the exception to throw.
+ * @param what the damage that was found
+ */
     public static IllegalStateException because(String what) {
         return new IllegalStateException(
-                what
-                        + ". With what is left it must not take part, since the others count on the"
-                        + " rest. Where a majority of the other nodes has the log: remove this node"
-                        + " from the control cluster, empty its folder, add it again. Otherwise"
-                        + " restore the newest backup");
+                what + ". This node must not take part, because the other nodes rely on the data it has lost. If a majority of the other nodes has the log, remove this node from the control cluster, empty its data directory and add it again. Otherwise restore the newest backup");
     }
 }

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Things that were opened one after the other, and are closed the other way round. For one thread.
+ * A stack of resources that are closed in reverse order of opening. Not thread-safe.
  */
 public final class Opened implements AutoCloseable {
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -15,7 +15,9 @@ public final class Opened implements AutoCloseable {
         return part;
     }
 
-    /** Closes everything, since what should have followed has failed. */
+    /**
+ * Closes all resources after a failed initialization, and adds any errors to {@code cause} as suppressed.
+ */
     public void closeAfter(Exception cause) {
         while (!parts.isEmpty()) {
             try {
@@ -26,10 +28,12 @@ public final class Opened implements AutoCloseable {
         }
     }
 
-    /** Closes everything, whatever fails on the way. */
+    /**
+ * Closes all resources, even if some of them fail.
+ */
     @Override
     public void close() throws IOException {
-        IOException failure = new IOException("not everything could be closed");
+        IOException failure = new IOException("cannot close all resources");
         closeAfter(failure);
         if (failure.getSuppressed().length > 0) {
             throw failure;

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Fills a large file a little at a time, each part forced before the next: written at once and
- * forced at the end it would keep the fsyncs of others waiting, a quarter of a second for a
- * gigabyte. For one thread.
+ * A writer for large files that syncs after every 2 MiB. A single fsync at the end would stall other fsyncs on the same disk, by about 250 ms per gigabyte. Not thread-safe.
  */
 public final class Trickle {
     private static final long PART = 2 * 1024 * 1024;
@@ -18,7 +16,9 @@ public final class Trickle {
         this.file = file;
     }
 
-    /** Writes all of {@code bytes} from {@code position} on; the last of them may not be forced. */
+    /**
+ * Writes all remaining bytes at {@code position}. The caller must sync the file after the last write.
+ */
     public void write(ByteBuffer bytes, long position) throws IOException {
         unforced += bytes.remaining();
         file.write(bytes, position);

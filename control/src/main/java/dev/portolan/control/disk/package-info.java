@@ -1,7 +1,5 @@
 /**
- * What every log of the control cluster needs of the disk: files that are there after a power cut,
- * a folder that one process has to itself, a record of what was confirmed, and an end for the
- * process when the disk fails.
+ * Disk primitives shared by the log engines: files that survive a power loss, an exclusive lock on the data directory, a record of the last acknowledged index, and fail-stop handling of disk errors.
  */
 @NullMarked
 package dev.portolan.control.disk;

@@ -48,9 +48,8 @@ public final class KeyRotationLoop implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * The key of each stored Secret, which spares parsing all envelopes every step. Owned by the
-     * loop.
-     */
+ * The key ID of each stored Secret, cached to avoid parsing all envelopes in every step. Confined to the loop's thread.
+ */
     private Map<Revision, String> keyByRevision = Map.of();
 
     /**

@@ -12,7 +12,9 @@ import dev.portolan.model.control.NodeName;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The newest term and the vote in it, in a file of their own. For one thread. */
+/**
+ * The file {@code ballot}, which stores Raft's {@code currentTerm} and {@code votedFor}. Not thread-safe.
+ */
 final class Ballots implements BallotBox {
     private static final int FORMAT = 1;
 
@@ -43,15 +45,16 @@ final class Ballots implements BallotBox {
     }
 
     /**
-     * @param isNew whether this node has never run
-     * @throws IllegalStateException when it has, and does not know any more for whom it voted
-     */
+ * Reads the file, or creates it for a new node.
+ * @param isNew true if this node has never run
+ * @throws IllegalStateException if the file is corrupt, or is missing although the node has run before
+ */
     static Ballots open(Disk disk, boolean isNew, DiskFailure failure) throws IOException {
         SealedFile<Ballot> file =
                 new SealedFile<>(disk, "ballot", "PTLNVOTE", FORMAT, Ballot.CODEC);
         if (!file.exists()) {
             if (!isNew) {
-                throw LostLog.because(file + " is missing, and with it this node's votes");
+                throw LostLog.because(file + " is missing, so this node's term and vote are lost");
             }
             file.write(new Ballot(0, Optional.empty()));
         }

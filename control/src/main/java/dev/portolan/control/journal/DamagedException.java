@@ -1,6 +1,8 @@
 package dev.portolan.control.journal;
 
-/** A {@link SealedFile} is not what was written; says which, and how that was seen. */
+/**
+ * Thrown when a {@link SealedFile} fails validation. The message names the file and the failed check.
+ */
 final class DamagedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

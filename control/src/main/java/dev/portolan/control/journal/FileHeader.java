@@ -7,20 +7,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The beginning of a journal's file. It is a link in the chain of checksums, so that the records of
- * a file count only behind those of the file before. Numbers are big-endian:
- *
+ * The header of a journal segment. It is part of the CRC chain, so a segment is valid only after
+ * the segment that it was written after. Numbers are big-endian, sizes are in bytes:
+ * 
  * <pre>
- * crc32c:4 (with zeros in its place)  "PTLNLOG.":8  format:4  disk:8  index:8  term:8  chain:4
- * zeros up to 64 bytes
+ * crc32c:4 (computed with this field zeroed)  "PTLNLOG.":8  format:4
+ * diskId:8  index:8  term:8  previousCrc:4  zero padding to 64 bytes
  * </pre>
- *
- * @param disk whose journal it is
- * @param base the entry before its first one
- * @param chain the checksum of the last record before it
+ * 
+ * @param disk the disk ID of the node that owns the journal
+ * @param base the entry before the segment's first entry
+ * @param chain the CRC of the last record of the previous segment
  */
 record FileHeader(long disk, Position base, int chain) {
-    /** What it takes of a file. */
+    /**
+ * The encoded size, including padding.
+ */
     static final int BYTES = 64;
 
     static final int FORMAT = 1;
@@ -28,14 +30,16 @@ record FileHeader(long disk, Position base, int chain) {
     private static final long KIND =
             ByteBuffer.wrap("PTLNLOG.".getBytes(StandardCharsets.US_ASCII)).getLong();
 
-    /** The checksum before the first record. */
+    /**
+ * Returns the header's CRC, which seeds the CRC of the first record.
+ */
     int seal() {
         return put(ByteBuffer.allocate(BYTES), new Records());
     }
 
     /**
-     * @return as {@link #seal}
-     */
+ * Writes the header to {@code out} and returns its CRC.
+ */
     int put(ByteBuffer out, Records records) {
         int start = out.position();
         out.putInt(0)
@@ -52,11 +56,10 @@ record FileHeader(long disk, Position base, int chain) {
     }
 
     /**
-     * Empty when it is damaged.
-     *
-     * @param where names the file
-     * @throws IllegalStateException when a newer version has written it
-     */
+ * Parses a header, or returns empty if it is corrupt.
+ * @param where the file name, for error messages
+ * @throws IllegalStateException if the format is newer than this release supports
+ */
     static Optional<FileHeader> read(ByteBuffer in, String where) {
         int sum = in.getInt(0);
         in.putInt(0, 0);

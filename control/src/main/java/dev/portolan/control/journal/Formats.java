@@ -1,12 +1,14 @@
 package dev.portolan.control.journal;
 
-/** Files of a newer version are left alone. */
+/**
+ * The version check that keeps a node from using files written by a newer release.
+ */
 final class Formats {
     private Formats() {}
 
     /**
-     * @throws IllegalStateException when {@code found} is not read by this version
-     */
+ * Throws {@link IllegalStateException} if this release cannot read the given format version.
+ */
     static void check(String where, int found, int newest) {
         if (found < 1 || found > newest) {
             throw new IllegalStateException(

@@ -12,10 +12,8 @@ import java.io.IOException;
 import java.util.random.RandomGenerator;
 
 /**
- * Whose directory it is.
- *
- * @param disk a random number, made with the directory: a node that begins again without it has
- *     forgotten what it promised, and is known by that
+ * The cluster and node that own a data directory, stored in the file {@code identity}.
+ * @param disk the disk ID, a random number chosen when the directory is created. A new ID tells the cluster that the node has lost its log and its vote
  */
 record Identity(String cluster, NodeName node, long disk) {
     private static final int FORMAT = 1;
@@ -23,17 +21,16 @@ record Identity(String cluster, NodeName node, long disk) {
             new WireCodec<>("identity", Identity::write, Identity::read);
 
     /**
-     * Reads it, or makes it where the directory is new.
-     *
-     * @throws IllegalStateException when the directory is somebody else's, or not known to be ours
-     */
+ * Reads the identity, or creates one if the directory is new.
+ * @throws IllegalStateException if the directory belongs to another node or cluster, or the file is missing or corrupt
+ */
     static Identity of(
             Disk disk, boolean isNew, String cluster, NodeName node, RandomGenerator random)
             throws IOException {
         SealedFile<Identity> file = file(disk);
         if (!file.exists()) {
             if (!isNew) {
-                throw LostLog.because(file + " is missing beside a journal");
+                throw LostLog.because(file + " is missing although a journal exists");
             }
             file.write(new Identity(cluster, node, number(random)));
         }
@@ -46,7 +43,9 @@ record Identity(String cluster, NodeName node, long disk) {
         return found;
     }
 
-    /** Whoever it is. */
+    /**
+ * Reads the identity without checking that it matches this node.
+ */
     static Identity read(Disk disk) throws IOException {
         try {
             return file(disk).read();

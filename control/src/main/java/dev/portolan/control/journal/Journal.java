@@ -24,9 +24,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The log of one node, on its disk. An entry is there for good after {@link #force}; before that, a
- * power cut may take it and everything behind it away. When the disk fails, the process ends. Used
- * by one thread, but for {@link #save} and {@link #forced}.
+ * A node's write-ahead log: Raft entries in segment files, plus snapshots. An entry is durable only after {@link #force}; until then a power loss may discard it and all later entries. A disk error stops the process.
+ * 
+ * <p>Confined to one thread, except for {@link #save} and {@link #forced}.
  */
 public final class Journal implements Log, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
@@ -63,13 +63,11 @@ public final class Journal implements Log, AutoCloseable {
     }
 
     /**
-     * Opens the journal in a folder, or begins one. Everything that is there is checked before
-     * anything is changed. What was never confirmed may be torn, and is cut off then.
-     *
-     * @param id of the node's disk
-     * @param background for work that takes long, done in its order
-     * @throws IllegalStateException when something is damaged or missing that others count on
-     */
+ * Opens or creates the journal. Validates the existing files before modifying them, and truncates a torn tail if it was never acknowledged.
+ * @param id the node's disk ID
+ * @param background runs slow file operations, in submission order
+ * @throws IllegalStateException if acknowledged data is corrupt or missing
+ */
     static Journal open(Disk disk, long id, Sizes sizes, Executor background, FatalHandler fatal)
             throws IOException {
         Opened opened = new Opened();
@@ -110,7 +108,7 @@ public final class Journal implements Log, AutoCloseable {
     private static ConfirmedRecord record(
             Disk disk, Survey found, boolean hasSnapshot, FatalHandler fatal) throws IOException {
         if (hasSnapshot && !disk.names().contains(CONFIRMED)) {
-            throw LostLog.because(disk.describe(CONFIRMED) + " is missing beside a snapshot");
+            throw LostLog.because(disk.describe(CONFIRMED) + " is missing although a snapshot exists");
         }
         return ConfirmedRecord.open(disk, CONFIRMED, found.last().index(), found.end(), fatal);
     }
@@ -125,7 +123,9 @@ public final class Journal implements Log, AutoCloseable {
         return committed.confirmed();
     }
 
-    /** Remembers for the next start that everything up to {@code index} is committed. */
+    /**
+ * Stores the commit index as a hint for the next start.
+ */
     public void committed(long index) {
         committed.raise(index);
     }
@@ -170,10 +170,9 @@ public final class Journal implements Log, AutoCloseable {
     }
 
     /**
-     * Returns when everything appended is on disk.
-     *
-     * @return whether there was anything that was not
-     */
+ * Blocks until all appended entries are durable.
+ * @return false if there was nothing to sync
+ */
     public boolean force() {
         failure.check();
         try {
@@ -181,14 +180,16 @@ public final class Journal implements Log, AutoCloseable {
                 return false;
             }
         } catch (IOException e) {
-            throw failure.stop("the journal cannot be forced to disk", e);
+            throw failure.stop("the journal cannot be synced to disk", e);
         }
         forced.incrementAndGet();
         confirmed.raise(last().index());
         return true;
     }
 
-    /** How often the journal was forced to disk. For any thread. */
+    /**
+ * Returns the number of syncs since the journal was opened. Thread-safe.
+ */
     public long forced() {
         return forced.get();
     }
@@ -202,7 +203,7 @@ public final class Journal implements Log, AutoCloseable {
         try {
             files.cut(new Position(index, term(index)));
         } catch (IOException e) {
-            throw failure.stop("the journal cannot be cut", e);
+            throw failure.stop("the journal cannot be truncated", e);
         }
         terms.cut(index);
         tail.cut(index);
@@ -214,24 +215,22 @@ public final class Journal implements Log, AutoCloseable {
     }
 
     /**
-     * Puts a snapshot on disk; {@link #use} is to follow. For any thread; blocks until it is there.
-     *
-     * @throws UncheckedIOException when the thread is interrupted; nothing has changed then
-     */
+ * Writes a snapshot and blocks until it is durable. Follow it with {@link #use}. Thread-safe.
+ * @throws UncheckedIOException if the thread is interrupted, which leaves the journal unchanged
+ */
     public void save(Snapshot taken) {
         try {
             snapshots.save(taken);
         } catch (ClosedByInterruptException e) {
-            throw new UncheckedIOException("interrupted while " + taken + " was written", e);
+            throw new UncheckedIOException("interrupted while writing " + taken, e);
         } catch (IOException e) {
             throw failure.stop(taken + " cannot be written", e);
         }
     }
 
     /**
-     * Takes a snapshot into use that {@link #save} has put on disk, and drops entries that the one
-     * before it covers: should the new one turn out to be damaged, the other will do.
-     */
+ * Makes a snapshot written by {@link #save} the current one, and discards the entries that the previous snapshot covers. The previous snapshot thus remains a fallback if the new one is corrupt.
+ */
     public void use(Snapshot saved) {
         Snapshot before = snapshot;
         if (before != null && saved.last().index() <= before.last().index()) {
@@ -251,12 +250,14 @@ public final class Journal implements Log, AutoCloseable {
         try {
             goOnBehind(installed.last());
         } catch (IOException e) {
-            throw failure.stop("the journal cannot begin anew", e);
+            throw failure.stop("the journal cannot be reset to the installed snapshot", e);
         }
         snapshot = installed;
     }
 
-    /** A crash in between leaves a part of the old entries, which nobody counts on any more. */
+    /**
+ * Discards all entries and continues after {@code base}. A crash midway leaves some old entries, which is safe because the durable index is lowered first.
+ */
     private void goOnBehind(Position base) throws IOException {
         confirmed.lower(0);
         files.restart(base);
@@ -265,12 +266,16 @@ public final class Journal implements Log, AutoCloseable {
         confirmed.raise(base.index());
     }
 
-    /** How far the log was confirmed to others; somebody has to force it now and then. */
+    /**
+ * Returns the file with the last acknowledged index, which the owner must sync periodically.
+ */
     ConfirmedRecord confirmed() {
         return confirmed;
     }
 
-    /** What was not forced may be lost. */
+    /**
+ * Closes the journal without syncing it, so unsynced entries may be lost.
+ */
     @Override
     public void close() throws IOException {
         try (confirmed;

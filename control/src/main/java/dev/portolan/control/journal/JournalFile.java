@@ -10,8 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One file of the journal: a {@link FileHeader}, records one behind the other, then zeros. For one
- * thread.
+ * One segment of the journal: a {@link FileHeader}, consecutive records, then zeros. Not thread-safe.
  */
 final class JournalFile implements AutoCloseable {
     private static final int PIECE = 256 * 1024;
@@ -26,10 +25,11 @@ final class JournalFile implements AutoCloseable {
     private boolean isOnDisk;
 
     /**
-     * @param size that the file has
-     * @param base the entry before its first one
-     * @param begin the checksum before its first record
-     */
+ * Wraps an open segment file.
+ * @param size the preallocated file size
+ * @param base the entry before the segment's first entry
+ * @param begin the CRC that seeds the first record's CRC
+ */
     JournalFile(String name, DiskFile file, long size, Position base, int begin) {
         this.name = name;
         this.file = file;
@@ -39,11 +39,10 @@ final class JournalFile implements AutoCloseable {
     }
 
     /**
-     * Finds the records that are in the file.
-     *
-     * @param terms told of each
-     * @return as it stands behind the last one
-     */
+ * Scans and indexes the segment's records.
+ * @param terms receives the term of each entry
+ * @return the reader, positioned after the last valid record
+ */
     RecordReader load(Terms terms) throws IOException {
         end = FileHeader.BYTES;
         RecordReader reader = new RecordReader(file, end, size, begin, base);
@@ -63,7 +62,9 @@ final class JournalFile implements AutoCloseable {
         return base;
     }
 
-    /** Where the next bytes go. */
+    /**
+ * Returns the offset of the next write.
+ */
     long end() {
         return end;
     }
@@ -72,7 +73,9 @@ final class JournalFile implements AutoCloseable {
         return bytes <= size - end;
     }
 
-    /** A record will begin so many bytes behind {@link #end}. */
+    /**
+ * Indexes a record that will start {@code bufferedBytes} after the current end.
+ */
     void pass(long index, int behind, int chain) {
         marks.pass(index, end + behind, chain);
     }
@@ -88,12 +91,16 @@ final class JournalFile implements AutoCloseable {
         isOnDisk = true;
     }
 
-    /** Whether it was forced since it began, so that the journal can begin with it. */
+    /**
+ * Returns true if the segment has been synced at least once. Only then may it become the journal's first segment.
+ */
     boolean isOnDisk() {
         return isOnDisk;
     }
 
-    /** As {@link dev.portolan.control.raft.Log#read}, no further than this file goes. */
+    /**
+ * Reads like {@link dev.portolan.control.raft.Log#read}, but stops at the end of this segment.
+ */
     List<Entry> read(long from, int bytes) throws IOException {
         RecordReader reader = before(from);
         List<Entry> entries = new ArrayList<>();
@@ -112,14 +119,13 @@ final class JournalFile implements AutoCloseable {
     }
 
     /**
-     * Takes everything behind an entry away.
-     *
-     * @param index from that of {@link #base} on
-     * @return the checksum before the next record
-     */
+ * Removes all entries after {@code index}.
+ * @param index at least the index of {@link #base}
+ * @return the CRC that seeds the next record's CRC
+ */
     int cut(long index) throws IOException {
         RecordReader reader = before(index + 1);
-        // So that nothing comes back that was cut off.
+        // Zero the removed records so that they cannot reappear after a restart.
         Zeros.write(file::write, reader.at(), end);
         end = reader.at();
         marks.cut(index);
@@ -127,9 +133,8 @@ final class JournalFile implements AutoCloseable {
     }
 
     /**
-     * Writes again what is behind an entry: a disk that failed may lack what the system shows. From
-     * there to the end of the file there are zeros.
-     */
+ * Rewrites the records after {@code index} and zeroes the rest of the file. After a failed fsync, the page cache may show data that never reached the disk.
+ */
     void renew(long index) throws IOException {
         long from = index <= base.index() ? 0 : before(index + 1).at();
         ByteBuffer piece = ByteBuffer.allocateDirect(PIECE);
@@ -146,7 +151,9 @@ final class JournalFile implements AutoCloseable {
         }
     }
 
-    /** A reader whose next record is that of an entry, or would be. */
+    /**
+ * Returns a reader positioned just before the entry at {@code index}, which may be one past the last.
+ */
     private RecordReader before(long index) throws IOException {
         int mark = marks.before(index);
         RecordReader reader =
@@ -168,7 +175,7 @@ final class JournalFile implements AutoCloseable {
 
     private IOException lost(RecordReader reader) {
         return new IOException(
-                "%s has %s where entry %d was"
+                "%s has %s where entry %d was expected"
                         .formatted(
                                 name,
                                 reader.damage().isEmpty() ? "nothing" : reader.damage(),

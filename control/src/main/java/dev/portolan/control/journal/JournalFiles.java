@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * The records of a journal over its files, in one chain of checksums. After an exception its state
- * is unknown. For one thread.
+ * The sequence of segment files that make up a journal, linked by one CRC chain. Unusable after an exception. Not thread-safe.
  */
 final class JournalFiles implements AutoCloseable {
     private static final int BUFFER = 1024 * 1024;
 
-    /** The first file is smaller: a new node waits for it. */
+    /**
+ * The first segment is small, because a new node must wait for its preallocation.
+ */
     private static final int FIRST = 1024 * 1024;
 
     private final Disk disk;
@@ -27,7 +28,9 @@ final class JournalFiles implements AutoCloseable {
     private final Executor background;
     private final Records records = new Records();
 
-    /** The oldest first; the last one is written. */
+    /**
+ * Oldest first. Appends go to the last segment.
+ */
     private final List<JournalFile> files = new ArrayList<>();
 
     private ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER);
@@ -36,7 +39,9 @@ final class JournalFiles implements AutoCloseable {
     private Position last;
     private int chain;
 
-    /** Files before this one are on disk as they are. */
+    /**
+ * The list position of the first segment that may have unsynced writes.
+ */
     private int unforced;
 
     private boolean isForced;
@@ -54,13 +59,12 @@ final class JournalFiles implements AutoCloseable {
     }
 
     /**
-     * Goes on where the journal ends, with nothing behind it.
-     *
-     * @param id of the node's disk
-     * @param size of a new file
-     * @param background makes and removes files, one after the other
-     * @param confirmed entries up to here are on disk
-     */
+ * Prepares a scanned journal for appending, and erases everything after its last valid record.
+ * @param id the node's disk ID
+ * @param size the size of a new segment
+ * @param background creates and deletes files, in submission order
+ * @param confirmed the last index known to be durable
+ */
     static JournalFiles of(
             Disk disk, long id, int size, Executor background, Survey found, long confirmed)
             throws IOException {
@@ -86,7 +90,9 @@ final class JournalFiles implements AutoCloseable {
         return last;
     }
 
-    /** In one call to the disk where they fit in the buffer and the file. */
+    /**
+ * Appends entries, with a single write if they fit in the buffer and the current segment.
+ */
     void append(List<Entry> entries) throws IOException {
         for (Entry entry : entries) {
             if (entry.index() != last.index() + 1) {
@@ -110,7 +116,9 @@ final class JournalFiles implements AutoCloseable {
         write();
     }
 
-    /** Goes on in a new file. */
+    /**
+ * Starts a new segment.
+ */
     private void begin() throws IOException {
         chain = new FileHeader(id, last, chain).put(buffer, records);
         files.add(new JournalFile(next.name(), next.take(), next.size(), last, chain));
@@ -135,10 +143,9 @@ final class JournalFiles implements AutoCloseable {
     }
 
     /**
-     * Returns when everything is on disk.
-     *
-     * @return whether there was anything to do
-     */
+ * Syncs all modified segments.
+ * @return false if there was nothing to sync
+ */
     boolean force() throws IOException {
         if (isForced) {
             return false;
@@ -151,7 +158,9 @@ final class JournalFiles implements AutoCloseable {
         return true;
     }
 
-    /** As {@link dev.portolan.control.raft.Log#read}. */
+    /**
+ * See {@link dev.portolan.control.raft.Log#read}.
+ */
     List<Entry> read(long from, int bytes) throws IOException {
         int file = files.size() - 1;
         while (files.get(file).base().index() >= from) {
@@ -160,7 +169,9 @@ final class JournalFiles implements AutoCloseable {
         return files.get(file).read(from, bytes);
     }
 
-    /** Takes everything behind an entry away. */
+    /**
+ * Removes all entries after {@code end}.
+ */
     void cut(Position end) throws IOException {
         int before = files.size();
         while (files.getLast().base().index() > end.index()) {
@@ -175,7 +186,9 @@ final class JournalFiles implements AutoCloseable {
         last = end;
     }
 
-    /** Takes everything away, and goes on behind an entry that is not here; on disk. */
+    /**
+ * Deletes all segments and durably starts an empty one that follows {@code base}.
+ */
     void restart(Position base) throws IOException {
         while (!files.isEmpty()) {
             removeLast();
@@ -189,7 +202,9 @@ final class JournalFiles implements AutoCloseable {
         force();
     }
 
-    /** Always the last one, so that what a crash leaves in between has no gap. */
+    /**
+ * Deletes the newest segment. Deleting from the end means that a crash leaves no gap.
+ */
     private void removeLast() throws IOException {
         JournalFile file = files.removeLast();
         file.close();
@@ -197,11 +212,10 @@ final class JournalFiles implements AutoCloseable {
     }
 
     /**
-     * Removes whole files from the oldest on, in the background.
-     *
-     * @param covered entries up to here are not needed
-     * @param kept but so many bytes are
-     */
+ * Deletes whole segments in the background, oldest first.
+ * @param covered the last index that may be discarded
+ * @param kept the minimum amount of log to keep
+ */
     void drop(long covered, long kept, DiskFailure failure) {
         long newer = files.stream().mapToLong(JournalFile::end).sum();
         while (files.size() > 1
@@ -217,7 +231,9 @@ final class JournalFiles implements AutoCloseable {
         }
     }
 
-    /** On disk before the next one goes, for the same reason. */
+    /**
+ * Deletes a segment and syncs the directory before the next deletion, so that a crash leaves no gap.
+ */
     private void remove(JournalFile file, DiskFailure failure) {
         try {
             file.close();

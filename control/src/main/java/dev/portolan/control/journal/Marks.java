@@ -2,9 +2,10 @@ package dev.portolan.control.journal;
 
 import java.util.Arrays;
 
-/** Where some of a file's records are, so that others are found near them. For one thread. */
+/**
+ * A sparse in-memory map from log index to file offset for one segment. A read scans forward from the nearest indexed record. Not thread-safe.
+ */
 final class Marks {
-    /** In bytes, at least. */
     private static final int APART = 64 * 1024;
 
     private static final int FEW = 16;
@@ -15,10 +16,9 @@ final class Marks {
     private int count;
 
     /**
-     * Notes a record if it is far enough from the last that was noted.
-     *
-     * @param chain the checksum before it
-     */
+ * Indexes a record if it is far enough from the last indexed one.
+ * @param chain the CRC of the preceding record
+ */
     void pass(long index, long place, int chain) {
         if (count > 0 && place - places[count - 1] < APART) {
             return;
@@ -34,7 +34,9 @@ final class Marks {
         count++;
     }
 
-    /** The last one that is not behind a record. */
+    /**
+ * Returns the slot of the last indexed record at or before {@code index}, or -1 if there is none.
+ */
     int before(long index) {
         int found = Arrays.binarySearch(indexes, 0, count, index);
         return found >= 0 ? found : -found - 2;
@@ -52,7 +54,6 @@ final class Marks {
         return chains[mark];
     }
 
-    /** Forgets records behind an index. */
     void cut(long index) {
         while (count > 0 && indexes[count - 1] > index) {
             count--;

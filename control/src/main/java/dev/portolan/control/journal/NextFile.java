@@ -15,13 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The file that the journal goes on with when one is full, made in the background: full of zeros,
- * so that its room is reserved and a write need not extend it, and with its name on disk.
+ * The journal's next segment file, created in the background. The file is zero-filled and its directory entry is synced, so its space is reserved and appends do not have to extend it.
  */
 final class NextFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NextFile.class);
 
-    /** A disk that needs longer is taken for a failed one. */
+    /**
+ * A disk that takes longer to allocate a segment is treated as failed.
+ */
     private static final long PATIENCE_SECONDS = 60;
 
     private final Disk disk;
@@ -44,7 +45,9 @@ final class NextFile implements AutoCloseable {
         return size;
     }
 
-    /** Waits where it is not ready yet; tries once more where it could not be made. */
+    /**
+ * Waits for the file and returns it. Retries once if the background allocation failed.
+ */
     DiskFile take() throws IOException {
         try {
             return await();
@@ -58,10 +61,10 @@ final class NextFile implements AutoCloseable {
         try {
             return file.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new IOException(name + " was not made in " + PATIENCE_SECONDS + " s", e);
+            throw new IOException(name + " was not allocated within " + PATIENCE_SECONDS + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while " + name + " was made", e);
+            throw new IOException("interrupted while allocating " + name, e);
         }
     }
 
@@ -74,13 +77,15 @@ final class NextFile implements AutoCloseable {
             return made;
         } catch (IOException | RuntimeException e) {
             made.close();
-            // A part of it would only take room that is missing elsewhere.
+            // A partial file would only waste space on a disk that may be full.
             disk.delete(name);
             throw e;
         }
     }
 
-    /** Where it is not needed any more. */
+    /**
+ * Closes the file if the journal shuts down without using it.
+ */
     @Override
     public void close() throws IOException {
         try {

@@ -20,18 +20,20 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The data directory of one node, which it has to itself: who the node is, its votes, its log.
- *
+ * A control node's data directory, locked for exclusive use.
+ * 
  * <pre>
- * identity   cluster, node, disk
- * ballot     the newest term and the vote in it
- * journal/   entries, snapshots of them, and how far they were confirmed to others
+ * identity   cluster name, node name and disk ID
+ * ballot     current term and vote
+ * journal/   log segments, snapshots, the last acknowledged index and the commit index
  * </pre>
  */
 public final class NodeDirectory implements AutoCloseable {
     static final String JOURNAL = "journal";
 
-    /** Where the log on Atomix keeps its files. */
+    /**
+ * The subdirectory that the Atomix engine uses.
+ */
     private static final String ATOMIX = "raft";
 
     private final Opened opened;
@@ -47,11 +49,10 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
-     * Opens a directory, or makes it where there is none.
-     *
-     * @param random for the number of a new disk
-     * @throws IllegalStateException when it cannot or must not be used; says why and what to do
-     */
+ * Opens the directory, creating it if necessary.
+ * @param random generates the disk ID of a new directory
+ * @throws IllegalStateException if the directory is unusable, with the reason and the remedy
+ */
     public static NodeDirectory open(
             Path path, String cluster, NodeName self, RandomGenerator random, FatalHandler fatal) {
         Opened opened = new Opened();
@@ -75,7 +76,7 @@ public final class NodeDirectory implements AutoCloseable {
             Opened opened)
             throws IOException {
         if (Files.exists(path) && !Files.isDirectory(path)) {
-            throw new IllegalStateException(path + " is a file: name a folder as --data-dir");
+            throw new IllegalStateException(path + " is a file: --data-dir must be a directory");
         }
         Folder folder = Folder.at(path);
         if (!Files.isReadable(path) || !Files.isWritable(path)) {
@@ -102,7 +103,7 @@ public final class NodeDirectory implements AutoCloseable {
                                 fatal));
         if (ballots.term() < journal.last().term()) {
             throw LostLog.because(
-                    "%s has a ballot of term %d beside a journal of term %d"
+                    "%s has term %d in its ballot file but term %d in its journal"
                             .formatted(path, ballots.term(), journal.last().term()));
         }
         Thread.ofVirtual().name("confirmed-record").start(journal.confirmed()::forceNowAndThen);
@@ -120,29 +121,20 @@ public final class NodeDirectory implements AutoCloseable {
                             .findFirst();
             if (found.isPresent()) {
                 throw new IllegalStateException(
-                        found.get()
-                                + " is of the log on Atomix, which this one does not read: back up"
-                                + " the control cluster with the version that wrote it, and restore"
-                                + " it into empty directories");
+                        found.get() + " was written by the Atomix engine, and this engine cannot read it: back up the control cluster with the version that wrote it, and restore it into empty directories");
             }
         }
     }
 
     private static String refusal(Path path, IOException cause) {
         return cause instanceof AccessDeniedException denied
-                ? denied.getFile()
-                        + " may not be read and written by this user: run portoland as the owner of"
-                        + " "
-                        + path
-                        + ", or give it to this user"
-                : path
-                        + " cannot be opened ("
-                        + cause.getMessage()
-                        + "): make sure that its disk has room and is sound, or name another"
-                        + " --data-dir";
+                ? denied.getFile() + " is not readable and writable by this user: run portoland as the owner of " + path + ", or change its owner"
+                : path + " cannot be opened (" + cause.getMessage() + "): check that the disk is healthy and has free space, or use another --data-dir";
     }
 
-    /** Names what this node remembers: another one after its directory was lost. Never 0. */
+    /**
+ * Returns the disk ID, which changes only if the directory is lost and recreated. Never 0.
+ */
     public long disk() {
         return identity.disk();
     }
@@ -155,7 +147,9 @@ public final class NodeDirectory implements AutoCloseable {
         return journal;
     }
 
-    /** What was not forced may be lost. */
+    /**
+ * Closes the files and releases the lock. Unsynced entries may be lost.
+ */
     @Override
     public void close() throws IOException {
         opened.close();

@@ -1,6 +1,8 @@
 package dev.portolan.control.journal;
 
-/** Names of files that begin with a number. */
+/**
+ * A parser for file names that consist of a number and a suffix, such as {@code 12.log}.
+ */
 final class Numbered {
     private static final String DIGITS = "[0-9]{1,18}";
 

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Reads the records of a file one after the other, each against its checksum. For one thread. */
+/**
+ * A cursor over the records of a segment that verifies each CRC. Not thread-safe.
+ */
 final class RecordReader {
     private static final int BUFFER = 256 * 1024;
 
@@ -17,7 +19,9 @@ final class RecordReader {
     private final long end;
     private ByteBuffer buffer = ByteBuffer.allocate(BUFFER).flip();
 
-    /** Where the record begins that is at the buffer's position, if there is one. */
+    /**
+ * The file offset that corresponds to the buffer's position.
+ */
     private long at;
 
     private int chain;
@@ -29,11 +33,12 @@ final class RecordReader {
     private String damage = "";
 
     /**
-     * @param at where the first record begins
-     * @param end of what is read
-     * @param chain the checksum before that record
-     * @param before the entry before that record; its term may be too low
-     */
+ * Creates a cursor.
+ * @param at the offset of the first record
+ * @param end the offset at which reading stops
+ * @param chain the CRC that precedes the first record
+ * @param before the entry before the first record; its term is only a lower bound
+ */
     RecordReader(DiskFile file, long at, long end, int chain, Position before) {
         this.file = file;
         this.at = at;
@@ -44,10 +49,9 @@ final class RecordReader {
     }
 
     /**
-     * Goes on to the next record.
-     *
-     * @return false when there is none; {@link #damage} says whether something else is there
-     */
+ * Advances to the next record.
+ * @return false at the end or at a corrupt record; {@link #damage} distinguishes the two
+ */
     boolean next() throws IOException {
         if (end - at < Records.HEADER) {
             return false;
@@ -94,17 +98,23 @@ final class RecordReader {
         return false;
     }
 
-    /** What is where the next record should be; empty when there is nothing wrong. */
+    /**
+ * Describes the corruption that stopped the reader, or returns an empty string.
+ */
     String damage() {
         return damage;
     }
 
-    /** Where the next record begins. */
+    /**
+ * Returns the offset of the next record.
+ */
     long at() {
         return at;
     }
 
-    /** The checksum of the record that was read last. */
+    /**
+ * Returns the CRC of the current record.
+ */
     int chain() {
         return chain;
     }
@@ -117,7 +127,9 @@ final class RecordReader {
         return term;
     }
 
-    /** As {@link Entry#size}. */
+    /**
+ * Returns the current record's {@link Entry#size}.
+ */
     int size() {
         return length + Entry.OVERHEAD;
     }
@@ -128,7 +140,9 @@ final class RecordReader {
         return new Entry(new Position(index, term), kind, content);
     }
 
-    /** Has so many bytes from the position on in the buffer. */
+    /**
+ * Reads from the file if the buffer has fewer than {@code bytes} remaining.
+ */
     private void need(int bytes) throws IOException {
         if (buffer.remaining() >= bytes) {
             return;

@@ -7,15 +7,14 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * How entries are written. Numbers are big-endian; behind the last record there are zeros.
- *
+ * The on-disk encoding of log entries. Numbers are big-endian, and zeros follow the last record.
+ * 
  * <pre>
- * crc32c:4  length:4 (of the payload)  index:8  term:8  kind:1  payload
+ * crc32c:4  payloadLength:4  index:8  term:8  kind:1  payload
  * </pre>
- *
- * The checksum is that of the record with the checksum before it in its own place. So a record
- * counts only behind the one that it was written behind, and what is left of records that were
- * overwritten does not. For one thread.
+ * 
+ * The CRCs form a chain: each is computed with the previous record's CRC in the CRC field. A stale
+ * record that remains after an overwritten one therefore fails its check. Not thread-safe.
  */
 final class Records {
     static final int HEADER = 2 * Integer.BYTES + 2 * Long.BYTES + 1;
@@ -27,9 +26,8 @@ final class Records {
     }
 
     /**
-     * @param chain the checksum of the record before
-     * @return that of this one
-     */
+ * Encodes an entry into {@code out} and returns the CRC of its record.
+ */
     int put(ByteBuffer out, Entry entry, int chain) {
         int start = out.position();
         byte[] payload = entry.payload();
@@ -42,7 +40,9 @@ final class Records {
         return seal(out, start, out.position());
     }
 
-    /** Puts the checksum in the place of the one before, which must be there; returns it. */
+    /**
+ * Computes the CRC of a record whose CRC field holds the previous CRC, stores it in that field and returns it.
+ */
     int seal(ByteBuffer bytes, int start, int end) {
         int limit = bytes.limit();
         crc.reset();

@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What a node that does not run has on disk. It may be damaged: then it is read up to there. Keeps
- * the node from starting while it is open, and changes nothing. For one thread.
+ * A read-only view of a stopped node's data directory. A corrupt journal is readable up to the corruption. The view holds the directory lock, so the node cannot start until it is closed. Not thread-safe.
  */
 public final class Remains implements AutoCloseable {
     private static final int BATCH = 1024 * 1024;
@@ -43,10 +42,10 @@ public final class Remains implements AutoCloseable {
     }
 
     /**
-     * @param path of a {@link NodeDirectory}
-     * @throws IllegalStateException when it is none, when the node runs, or when it is not known
-     *     any more whose it is
-     */
+ * Locks and scans a data directory.
+ * @param path the root of a {@link NodeDirectory}
+ * @throws IllegalStateException if it has no journal, the node is running, or the identity file is corrupt
+ */
     public static Remains open(Path path) throws IOException {
         Path journal = path.resolve(NodeDirectory.JOURNAL);
         if (!Files.isDirectory(journal)) {
@@ -69,7 +68,9 @@ public final class Remains implements AutoCloseable {
         }
     }
 
-    /** The time of the last write. */
+    /**
+ * Returns the latest modification time of any journal file.
+ */
     private static Instant written(Path journal) throws IOException {
         Instant newest = Instant.EPOCH;
         try (Stream<Path> files = Files.list(journal)) {
@@ -81,32 +82,38 @@ public final class Remains implements AutoCloseable {
         return newest;
     }
 
-    /** The name of the control cluster that the node belonged to. */
+    /**
+ * Returns the name of the node's control cluster.
+ */
     public String cluster() {
         return identity.cluster();
     }
 
-    /** When the node last wrote something. */
+    /**
+ * Returns the time of the node's last write.
+ */
     public Instant written() {
         return written;
     }
 
-    /** Those that are whole, the newest first. */
+    /**
+ * Returns the intact snapshots, newest first.
+ */
     public List<Snapshot> snapshots() {
         return snapshots;
     }
 
-    /** Where the journal ends and why; empty where nothing is behind its end. */
+    /**
+ * Describes where and why the journal is corrupt, or returns empty if it ends cleanly.
+ */
     public Optional<String> damage() {
         return survey.isTorn() ? Optional.of(survey.end()) : Optional.empty();
     }
 
     /**
-     * Gives every entry behind {@code from} to {@code taker}, in order. There are none where a
-     * snapshot of another node has replaced what the journal holds.
-     *
-     * @throws IOException when what stands between is missing
-     */
+ * Passes each entry after {@code from} to the consumer, in order. Passes none if the journal conflicts with {@code from}, which means that an installed snapshot has superseded it.
+ * @throws IOException if there is a gap between {@code from} and the first entry
+ */
     public void readBehind(Position from, Consumer<Entry> taker) throws IOException {
         if (survey.files().isEmpty() || from.index() >= survey.last().index()) {
             return;
@@ -114,7 +121,7 @@ public final class Remains implements AutoCloseable {
         long base = survey.files().getFirst().base().index();
         if (from.index() < base) {
             throw new IOException(
-                    "the journal begins with entry %d, and there is no snapshot of those before it"
+                    "the journal begins with entry %d, and no snapshot covers the earlier entries"
                             .formatted(base + 1));
         }
         if (survey.terms().at(from.index()) != from.term()) {

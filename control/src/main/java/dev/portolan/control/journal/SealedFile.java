@@ -11,14 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * One value in a small file, which is there as a whole or as it was before. Numbers are big-endian:
- *
+ * A small, atomically replaced file that holds one checksummed value. Numbers are big-endian:
+ * 
  * <pre>
- * kind:8 (ASCII)  format:4  length:4  value  crc32c:4 (of all before)
+ * magic:8  format:4  length:4  value  crc32c:4 (of all preceding bytes)
  * </pre>
- *
- * @param kind eight letters that the file begins with
- * @param format the newest that is read, and the one that is written
+ * 
+ * @param kind eight ASCII characters that identify the file type
+ * @param format the format version to write, and the highest that can be read
  */
 record SealedFile<T>(Disk disk, String name, String kind, int format, WireCodec<T> codec) {
     private static final int KIND = 8;
@@ -29,7 +29,9 @@ record SealedFile<T>(Disk disk, String name, String kind, int format, WireCodec<
         return disk.names().contains(name);
     }
 
-    /** On disk when it returns. */
+    /**
+ * Replaces the value and blocks until it is durable.
+ */
     void write(T value) throws IOException {
         byte[] content = codec.encode(value);
         ByteBuffer bytes =
@@ -42,9 +44,10 @@ record SealedFile<T>(Disk disk, String name, String kind, int format, WireCodec<
     }
 
     /**
-     * @throws DamagedException when the file is not what was written
-     * @throws IllegalStateException when a newer version has written it
-     */
+ * Reads and validates the value.
+ * @throws DamagedException if the file is corrupt
+ * @throws IllegalStateException if the format is newer than this release supports
+ */
     T read() throws IOException {
         ByteBuffer bytes = bytes();
         int end = bytes.limit() - Integer.BYTES;
@@ -54,7 +57,7 @@ record SealedFile<T>(Disk disk, String name, String kind, int format, WireCodec<
         byte[] begin = new byte[KIND];
         bytes.rewind().get(begin);
         if (!kind.equals(new String(begin, StandardCharsets.US_ASCII))) {
-            throw damaged("it is another kind of file");
+            throw damaged("its magic number is wrong");
         }
         Formats.check(toString(), bytes.getInt(), format);
         byte[] content = new byte[end - HEADER];
@@ -81,7 +84,9 @@ record SealedFile<T>(Disk disk, String name, String kind, int format, WireCodec<
         }
     }
 
-    /** Of everything before the position. */
+    /**
+ * Returns the CRC of the bytes before the buffer's position.
+ */
     private static int checksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate().flip());

@@ -1,12 +1,10 @@
 package dev.portolan.control.journal;
 
 /**
- * How much room a journal takes, in bytes.
- *
- * @param file each file has this size from its beginning; one is always kept ready
- * @param kept of the newest entries, on disk, though a snapshot covers them: a node that is a
- *     little behind catches up without it
- * @param tail of the newest entries, in memory
+ * The disk and memory budgets of a journal.
+ * @param file the preallocated size of a segment; one spare segment always exists
+ * @param kept the amount of recent log that compaction keeps, so that a slightly lagging follower needs no snapshot
+ * @param tail the amount of recent log that is cached in memory
  */
 record Sizes(int file, long kept, long tail) {
     private static final int MEBIBYTE = 1024 * 1024;
@@ -14,7 +12,7 @@ record Sizes(int file, long kept, long tail) {
 
     Sizes {
         if (file < 2 * FileHeader.BYTES || kept < 0 || tail < 0) {
-            throw new IllegalArgumentException("no sizes: " + file + ", " + kept + ", " + tail);
+            throw new IllegalArgumentException("invalid journal sizes: " + file + ", " + kept + ", " + tail);
         }
     }
 }

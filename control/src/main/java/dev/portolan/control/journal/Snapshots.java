@@ -18,8 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Snapshots of the log, each in a file of its own, which is there as a whole or not at all; the
- * newest two are kept. Safe for use by many threads.
+ * Storage for Raft snapshots, one atomically written file each. The newest two are retained. Thread-safe.
  */
 final class Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
@@ -35,7 +34,9 @@ final class Snapshots {
         this.disk = disk;
     }
 
-    /** On disk when it returns. */
+    /**
+ * Durably writes a snapshot and deletes the ones that are no longer retained.
+ */
     synchronized void save(Snapshot snapshot) throws IOException {
         file(snapshot.last().index() + SUFFIX).write(snapshot);
         List<String> names = names();
@@ -44,12 +45,16 @@ final class Snapshots {
         }
     }
 
-    /** The newest one that is whole. */
+    /**
+ * Returns the newest intact snapshot.
+ */
     synchronized Optional<Snapshot> newest() throws IOException {
         return all().stream().findFirst();
     }
 
-    /** Those that are whole, the newest first. */
+    /**
+ * Returns the intact snapshots, newest first.
+ */
     synchronized List<Snapshot> all() throws IOException {
         List<Snapshot> whole = new ArrayList<>();
         for (String name : names()) {
@@ -66,7 +71,9 @@ final class Snapshots {
         return new SealedFile<>(disk, name, "PTLNMARK", FORMAT, CODEC);
     }
 
-    /** The newest first. */
+    /**
+ * Lists the snapshot files, newest first.
+ */
     private List<String> names() throws IOException {
         return disk.names().stream()
                 .filter(name -> Numbered.is(name, SUFFIX))

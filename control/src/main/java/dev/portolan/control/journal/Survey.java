@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the files of a journal hold, every record read and checked, and nothing changed. The journal
- * ends at the first thing that is not as it was written; whether it may end there, others say.
+ * A read-only scan that verifies every record of a journal. The scan stops at the first invalid header or record. The caller decides whether that is a harmless torn write or a loss of acknowledged entries.
  */
 final class Survey implements AutoCloseable {
     static final String SUFFIX = ".log";
@@ -27,7 +26,7 @@ final class Survey implements AutoCloseable {
     private Terms terms = new Terms(Position.START);
     private int chain;
     private long number;
-    private String behind = "nothing is behind it";
+    private String behind = "no data follows";
     private boolean isTorn;
 
     private Survey(Disk disk, long id) {
@@ -36,9 +35,10 @@ final class Survey implements AutoCloseable {
     }
 
     /**
-     * @param id of the node's disk
-     * @throws IllegalStateException when there are files of another node, or of a newer version
-     */
+ * Scans all segment files.
+ * @param id the node's disk ID
+ * @throws IllegalStateException if a segment belongs to another node or has a newer format
+ */
     static Survey of(Disk disk, long id) throws IOException {
         Survey survey = new Survey(disk, id);
         try {
@@ -64,17 +64,23 @@ final class Survey implements AutoCloseable {
         }
     }
 
-    /** Those that have a part of the journal, open, the oldest first. */
+    /**
+ * Returns the valid segments, still open, oldest first.
+ */
     List<JournalFile> files() {
         return files;
     }
 
-    /** Files behind its end. */
+    /**
+ * Returns the names of the segment files after the end of the journal.
+ */
     List<String> rest() {
         return rest;
     }
 
-    /** The highest number of a file. */
+    /**
+ * Returns the highest number in any segment file name.
+ */
     long number() {
         return number;
     }
@@ -87,29 +93,33 @@ final class Survey implements AutoCloseable {
         return terms;
     }
 
-    /** The checksum of the last record. */
+    /**
+ * Returns the CRC of the last valid record.
+ */
     int chain() {
         return chain;
     }
 
-    /** Whether something is behind the end that is no part of the journal. */
+    /**
+ * Returns true if invalid data follows the last valid record.
+ */
     boolean isTorn() {
         return isTorn;
     }
 
-    /** Where the journal ends and why, as a sentence's beginning. */
+    /**
+ * Describes where and why the journal ends, for use at the start of a message.
+ */
     String end() {
         return "the journal in %s ends at entry %d (%s)"
                 .formatted(disk.describe(""), last.index(), behind);
     }
 
     /**
-     * Whether the journal goes on from a snapshot. It need not when a power cut took entries that
-     * were never confirmed, though the snapshot has them.
-     *
-     * @param confirmed entries up to here are as others know them
-     * @throws IllegalStateException when one of the two is not what it was
-     */
+ * Returns true if the journal connects to the snapshot's last entry. False is legitimate when a power loss discarded unacknowledged entries that the snapshot already covers.
+ * @param confirmed the last acknowledged index
+ * @throws IllegalStateException if there is a gap after the snapshot, or it conflicts with an acknowledged entry
+ */
     boolean goesOnFrom(Position snapshot, long confirmed) {
         if (files.isEmpty() || snapshot.index() > last.index()) {
             return false;
@@ -123,15 +133,15 @@ final class Survey implements AutoCloseable {
         boolean isSame = terms.at(snapshot.index()) == snapshot.term();
         if (!isSame && snapshot.index() <= confirmed) {
             throw LostLog.because(
-                    "the journal in %s has another entry %d than its snapshot"
+                    "the journal in %s conflicts with its snapshot at entry %d"
                             .formatted(disk.describe(""), snapshot.index()));
         }
         return isSame;
     }
 
     /**
-     * @return whether the file has a part of the journal
-     */
+ * Loads a file if it continues the journal, and returns true if it does.
+ */
     private boolean read(String name) throws IOException {
         DiskFile file = disk.open(name);
         boolean isPart = false;
@@ -149,7 +159,9 @@ final class Survey implements AutoCloseable {
         }
     }
 
-    /** Empty when it is damaged, or there is none because the file was not in use yet. */
+    /**
+ * Returns the header, or empty if it is corrupt or the file is preallocated but unused.
+ */
     private Optional<FileHeader> header(String name, DiskFile file) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(FileHeader.BYTES);
         if (file.size() >= FileHeader.BYTES) {
@@ -161,14 +173,14 @@ final class Survey implements AutoCloseable {
         }
         Optional<FileHeader> header = FileHeader.read(bytes, disk.describe(name));
         if (header.isEmpty()) {
-            tornBy(name + " is damaged at its beginning");
+            tornBy(name + " has a damaged header");
         }
         return header;
     }
 
     private boolean continues(String name, FileHeader header) {
         if (header.disk() != id) {
-            throw LostLog.because(disk.describe(name) + " is of another node's journal");
+            throw LostLog.because(disk.describe(name) + " belongs to another node's journal");
         }
         if (files.isEmpty()) {
             last = header.base();
@@ -176,7 +188,7 @@ final class Survey implements AutoCloseable {
             return true;
         }
         if (!header.base().equals(last) || header.chain() != chain) {
-            tornBy(name + " goes on behind another entry " + header.base().index());
+            tornBy(name + " does not continue the previous segment: it follows a different entry " + header.base().index());
             return false;
         }
         return true;
@@ -198,7 +210,6 @@ final class Survey implements AutoCloseable {
         isTorn = true;
     }
 
-    /** Closes the files. */
     @Override
     public void close() throws IOException {
         for (JournalFile file : files) {

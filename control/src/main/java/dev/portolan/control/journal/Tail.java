@@ -7,13 +7,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 
-/** The newest entries in memory, as many as fit in a number of bytes. For one thread. */
+/**
+ * An in-memory cache of the most recent log entries, bounded in bytes. Not thread-safe.
+ */
 final class Tail {
     private static final int FEW = 1_024;
 
     private final long limit;
 
-    /** A ring: an entry's place is its index, modulo the length, which is a power of two. */
+    /**
+ * A ring buffer addressed by log index modulo its length, which is a power of two.
+ */
     private @Nullable Entry[] ring = new @Nullable Entry[FEW];
 
     private long first;
@@ -21,9 +25,8 @@ final class Tail {
     private long bytes;
 
     /**
-     * @param limit in bytes
-     * @param next the index of the first entry to come
-     */
+ * Creates an empty cache whose first entry will have {@code nextIndex}.
+ */
     Tail(long limit, long next) {
         this.limit = limit;
         this.first = next;
@@ -49,9 +52,8 @@ final class Tail {
     }
 
     /**
-     * Entries from one that is here on, at least one, and no more than {@code most} bytes where
-     * that is more than one.
-     */
+ * Returns entries starting at {@code from}, which must be cached: up to {@code maxBytes}, but at least one.
+ */
     List<Entry> read(long from, int most) {
         long end = from + 1;
         long size = get(from).size();
@@ -66,7 +68,6 @@ final class Tail {
         return List.of(entries);
     }
 
-    /** Forgets everything behind an index. */
     void cut(long index) {
         while (next > first && next - 1 > index) {
             next--;
@@ -79,7 +80,9 @@ final class Tail {
         }
     }
 
-    /** Forgets everything, and goes on behind an index. */
+    /**
+ * Empties the cache. The next entry must have {@code index + 1}.
+ */
     void restart(long index) {
         Arrays.fill(ring, null);
         first = index + 1;
@@ -91,7 +94,7 @@ final class Tail {
         Entry entry = ring[place(index)];
         if (entry == null) {
             throw new IllegalArgumentException(
-                    "entry " + index + " is not in memory, only " + first + " to " + (next - 1));
+                    "entry " + index + " is outside the cached range " + first + " to " + (next - 1));
         }
         return entry;
     }

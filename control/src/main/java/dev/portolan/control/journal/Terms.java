@@ -4,7 +4,9 @@ import dev.portolan.control.raft.Position;
 
 import java.util.Arrays;
 
-/** The terms of all entries, in the little room that runs of equal ones take. For one thread. */
+/**
+ * A run-length encoded map from log index to term. Not thread-safe.
+ */
 final class Terms {
     private static final int FEW = 8;
 
@@ -13,15 +15,15 @@ final class Terms {
     private int count;
 
     /**
-     * @param base the term of its index is known as well
-     */
+ * Creates an index that contains only {@code base}, the entry before the log's first.
+ */
     Terms(Position base) {
         add(base.index(), base.term());
     }
 
     /**
-     * @param index behind all others
-     */
+ * Records an entry's term. Indexes must be added in ascending order.
+ */
     void add(long index, long term) {
         if (count > 0 && terms[count - 1] == term) {
             return;
@@ -39,12 +41,10 @@ final class Terms {
         return terms[run(index)];
     }
 
-    /** Forgets everything behind an index. */
     void cut(long index) {
         count = run(index) + 1;
     }
 
-    /** Forgets everything before an index. */
     void forget(long index) {
         int first = run(index);
         count -= first;
@@ -53,7 +53,9 @@ final class Terms {
         from[0] = index;
     }
 
-    /** From the newest one back: who asks wants it nearly always. */
+    /**
+ * Searches backwards, because nearly all lookups are for the latest term.
+ */
     private int run(long index) {
         int run = count - 1;
         while (run > 0 && from[run] > index) {

@@ -1,7 +1,5 @@
 /**
- * What a node of the control cluster keeps on disk for {@link dev.portolan.control.raft.Raft}: its
- * log, its votes, and who it is. {@link dev.portolan.control.journal.NodeDirectory} opens it all;
- * what it finds damaged it refuses in words and never repairs in silence.
+ * Persistent state for {@link dev.portolan.control.raft.Raft}: the write-ahead log (journal), snapshots, the current term and vote, and the node's identity. Start at {@link dev.portolan.control.journal.NodeDirectory}. Corruption is reported and never repaired silently.
  */
 @NullMarked
 package dev.portolan.control.journal;

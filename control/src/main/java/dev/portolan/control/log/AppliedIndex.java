@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
-/** The last index applied here, and a place to wait for a later one. */
+/**
+ * This node's last applied index (Raft's {@code lastApplied}), with futures for waiting on a later one.
+ */
 public final class AppliedIndex {
     private record Waiter(long index, CompletableFuture<Long> reached) {}
 
@@ -19,9 +21,8 @@ public final class AppliedIndex {
     private boolean closed;
 
     /**
-     * The lowest index that is waited for: without one, the thread that applies takes no lock. It
-     * writes {@link #value} and then reads this, whoever waits does the opposite.
-     */
+ * The lowest index that has a waiter. Below it, the apply thread takes no lock. That thread writes {@link #value} and then reads this field, and waiters do the opposite, so no wakeup is lost.
+ */
     private volatile long awaited = Long.MAX_VALUE;
 
     private volatile long value;
@@ -30,7 +31,9 @@ public final class AppliedIndex {
         return value;
     }
 
-    /** Called by one thread at a time. */
+    /**
+ * Raises the index and completes the waiters it reaches. Must not be called concurrently.
+ */
     public void advance(long index) {
         value = Math.max(value, index);
         if (value >= awaited) {
@@ -38,7 +41,9 @@ public final class AppliedIndex {
         }
     }
 
-    /** Completes with {@code index} when that is applied here. */
+    /**
+ * Returns a future that completes with {@code index} once this node has applied that entry.
+ */
     public CompletableFuture<Long> reached(long index) {
         if (value >= index) {
             return CompletableFuture.completedFuture(index);
@@ -58,7 +63,9 @@ public final class AppliedIndex {
         return waiter.reached();
     }
 
-    /** Nothing more will be applied. */
+    /**
+ * Fails all current and future waits for entries that have not been applied.
+ */
     public void close() {
         List<Waiter> left;
         synchronized (this) {

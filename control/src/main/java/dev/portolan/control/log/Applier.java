@@ -14,20 +14,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The thread that applies committed entries to the replicated state, so that a command that takes
- * long does not keep the node from speaking with the others. Whatever fails here ends the process.
+ * The thread that applies committed entries to the state machine and takes snapshots. It is separate from the Raft thread so that a slow command does not delay heartbeats. Any failure stops the process.
  */
 final class Applier implements AutoCloseable {
-    /** Bytes of entries that may wait here; what is committed beyond that waits in the journal. */
+    /**
+ * The limit on queued entries. Further committed entries wait in the journal.
+ */
     private static final long ROOM = 16 * 1024 * 1024;
 
-    /** A snapshot is taken when so many bytes of entries have been applied since the last one. */
+    /**
+ * The minimum amount of log applied between two snapshots.
+ */
     private static final long SNAPSHOT_EVERY = 64 * 1024 * 1024;
 
     /**
-     * And at least so many times what was applied while the last one was written, so that a large
-     * state is not written all the time.
-     */
+ * The snapshot interval is at least this multiple of the bytes applied while the last snapshot was being written. This keeps a large state from being written continuously.
+ */
     private static final long SNAPSHOT_SHARE = 8;
 
     private static final long CLOSING_MILLIS = 10_000;
@@ -41,14 +43,18 @@ final class Applier implements AutoCloseable {
     private final AtomicLong waiting = new AtomicLong();
     private final Thread thread = new Thread(this::run, "raft-apply");
     private volatile boolean closed;
-    // from here on used by the thread
+    // The fields below are confined to the apply thread.
     private Position last = Position.START;
     private Members members;
 
-    /** Entries up to this one are in the state that was restored: it may be later than asked. */
+    /**
+ * The last index in the restored state, which may be past the requested snapshot. Commands up to it are skipped.
+ */
     private long restored;
 
-    /** The last entry of the newest snapshot. */
+    /**
+ * The last index included in the latest snapshot.
+ */
     private long snapshot;
 
     private boolean writing;
@@ -57,12 +63,11 @@ final class Applier implements AutoCloseable {
     private long nextSnapshot = SNAPSHOT_EVERY;
 
     /**
-     * @param members in force before the first entry
-     * @param taken is given each snapshot, which {@link ReplicatedState#awaitSnapshot} waits for;
-     *     must not block, and {@link #written} must follow
-     * @param progress called when a term has begun here, and when there is room again; must not
-     *     block
-     */
+ * Creates the loop without starting it.
+ * @param members the membership before the first entry
+ * @param taken receives each snapshot; must not block, and must arrange for {@link ReplicatedState#awaitSnapshot} and then {@link #written} to be called
+ * @param progress called when a term's no-op entry has been applied or the queue has capacity again; must not block
+ */
     Applier(
             ReplicatedState state,
             AppliedIndex applied,
@@ -78,7 +83,9 @@ final class Applier implements AutoCloseable {
         this.fatal = fatal;
     }
 
-    /** Restores the state with which this node begins; before {@link #start}. */
+    /**
+ * Restores the initial state on the calling thread. Call this before {@link #start}.
+ */
     void begin(Snapshot snapshot) {
         restore(snapshot);
     }
@@ -87,12 +94,16 @@ final class Applier implements AutoCloseable {
         thread.start();
     }
 
-    /** Whether {@link #apply} should be given more. */
+    /**
+ * Returns true if more entries may be queued.
+ */
     boolean hasRoom() {
         return waiting.get() < ROOM;
     }
 
-    /** The next committed entries, in order. */
+    /**
+ * Queues the next committed entries, which must be in log order.
+ */
     void apply(List<Entry> entries) {
         long bytes = entries.stream().mapToLong(Entry::size).sum();
         waiting.addAndGet(bytes);
@@ -109,7 +120,9 @@ final class Applier implements AutoCloseable {
         });
     }
 
-    /** Replaces the state; {@code done} is called on this thread. */
+    /**
+ * Queues a restore from a snapshot. The callback runs on the apply thread.
+ */
     void restore(Snapshot snapshot, Runnable done) {
         tasks.add(() -> {
             restore(snapshot);
@@ -117,12 +130,16 @@ final class Applier implements AutoCloseable {
         });
     }
 
-    /** Takes a snapshot now, unless one is being written. */
+    /**
+ * Queues a snapshot, which is skipped if one is still being written.
+ */
     void snapshot() {
         tasks.add(this::takeSnapshot);
     }
 
-    /** The last snapshot is on disk. */
+    /**
+ * Reports that the latest snapshot is durable.
+ */
     void written() {
         tasks.add(() -> {
             writing = false;
@@ -130,7 +147,9 @@ final class Applier implements AutoCloseable {
         });
     }
 
-    /** Returns when nothing is applied any more; what waits is applied after the next start. */
+    /**
+ * Stops the thread and waits for it. Entries still queued are applied after the next start.
+ */
     @Override
     public void close() {
         closed = true;
@@ -150,7 +169,7 @@ final class Applier implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
-            fatal.stop("the state could not be moved on after entry " + last.index(), e);
+            fatal.stop("the state machine failed at or after entry " + last.index(), e);
         }
     }
 
@@ -159,7 +178,7 @@ final class Applier implements AutoCloseable {
             return;
         }
         if (entry.index() != last.index() + 1) {
-            throw new IllegalStateException(entry + " after " + last);
+            throw new IllegalStateException(entry + " does not follow the last applied entry " + last);
         }
         last = entry.position();
         switch (entry.kind()) {

@@ -2,7 +2,9 @@ package dev.portolan.control.log;
 
 import java.time.Duration;
 
-/** A point on the monotonic clock by which a wait ends. */
+/**
+ * The time, on the {@link System#nanoTime} clock, by which a call must finish.
+ */
 record Deadline(long nanos) {
     static Deadline in(Duration patience) {
         return new Deadline(System.nanoTime() + patience.toNanos());

@@ -2,20 +2,22 @@ package dev.portolan.control.log;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A log with a journal on this node's disk. */
+/**
+ * A {@link CommandLog} that keeps a journal on this node's disk.
+ */
 public interface DurableLog extends CommandLog {
     /**
-     * Completes when everything has been applied that this node knew to be committed when it
-     * started; with 0 where it knew of nothing, as a new node does.
-     */
+ * Returns a future that completes once the log has been replayed up to the commit index known at startup. Its value is that index, which is 0 for a new node.
+ */
     CompletableFuture<LogIndex> recalled();
 
     /**
-     * Takes a snapshot and drops what it covers from the journal, in the background; that happens
-     * by itself as the log grows.
-     */
+ * Takes a snapshot and compacts the journal in the background. This also happens automatically as the log grows.
+ */
     void compact();
 
-    /** How often this node has forced its journal to disk since it started. */
+    /**
+ * Returns the number of journal syncs since this node started.
+ */
     long forced();
 }

@@ -9,9 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ends waits that take too long. A virtual thread that waits with a timeout has a timer set and
- * cleared by yet another thread, which costs a tenth of what a read does; here all of them share
- * one look at the clock every 20 ms. Safe for use by many threads.
+ * A shared thread that times out waiting calls every 20 ms. A timed wait on a virtual thread has another thread set and cancel a timer, which costs about a tenth of a read. The sweeper avoids that cost. Thread-safe.
  */
 final class Expiry {
     private static final long LOOK = 20_000_000;
@@ -31,19 +29,18 @@ final class Expiry {
     }
 
     /**
-     * @param closed whether nobody will wait any more: the thread ends then
-     */
+ * Starts the thread, which exits once {@code closed} is true and no waiters remain.
+ */
     Expiry(BooleanSupplier closed) {
         this.closed = closed;
         Thread.ofPlatform().daemon().name("expiry").start(this::run);
     }
 
     /**
-     * Waits for an answer, up to 20 ms longer than the deadline.
-     *
-     * @param answer the caller's own: it is failed when it does not come in time
-     * @throws TimeoutException when it did not
-     */
+ * Waits for a future until the deadline, or up to 20 ms longer.
+ * @param answer must not be shared, because a timeout completes it exceptionally
+ * @throws TimeoutException if the deadline passes first
+ */
     <T> T await(CompletableFuture<T> answer, Deadline deadline)
             throws InterruptedException, ExecutionException, TimeoutException {
         if (answer.isDone()) {

@@ -9,44 +9,57 @@ import dev.portolan.model.control.NodeName;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** What {@link RaftLoop} is told. Futures complete on its thread. */
+/**
+ * An event queued for the {@link RaftLoop}. The futures complete on the Raft thread.
+ */
 sealed interface Input {
     record Received(NodeName from, Message message) implements Input {}
 
-    /** Part of a long message has arrived. */
+    /**
+ * Part of a large message has arrived, which shows that the sender is alive.
+ */
     record Arriving(NodeName from) implements Input {}
 
     /**
-     * @param index of the entry, once it is committed
-     */
+ * A command to append.
+ * @param index completes with the entry's index once it is committed
+ */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Propose(byte[] command, CompletableFuture<Long> index) implements Input {}
 
     /**
-     * @param index that was committed when this was asked, once a majority has confirmed that this
-     *     node led then
-     */
+ * A linearizable read.
+ * @param index completes with the commit index at the time of the request, once a quorum has confirmed this node's leadership
+ */
     record Read(CompletableFuture<Long> index) implements Input {}
 
     /**
-     * @param next from the members as they are
-     * @param index of the entry that puts them in force, once it is committed
-     */
+ * A membership change.
+ * @param next computes the new membership from the current status
+ * @param index completes with the configuration entry's index once it is committed
+ */
     record Change(Function<Status, Members> next, CompletableFuture<Long> index) implements Input {}
 
     /**
-     * @param begun whether the node that leads has begun to
-     */
+ * A leadership transfer.
+ * @param begun completes with true if this node is the leader and has started the transfer
+ */
     record HandOver(NodeName to, CompletableFuture<Boolean> begun) implements Input {}
 
     record Ask(CompletableFuture<Status> status) implements Input {}
 
-    /** The state is that of the snapshot which was to be installed. */
+    /**
+ * The state machine has been restored from the leader's snapshot.
+ */
     record Installed() implements Input {}
 
-    /** A snapshot of this node's state is on disk. */
+    /**
+ * A snapshot taken on this node is durable.
+ */
     record Taken(Snapshot snapshot) implements Input {}
 
-    /** Something has changed that the loop looks at in any case. */
+    /**
+ * Wakes the loop so that it rechecks its state.
+ */
     record Nudge() implements Input {}
 }

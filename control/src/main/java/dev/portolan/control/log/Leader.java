@@ -5,17 +5,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * What can be asked of whoever leads. Answers fail with {@link NotLeaderException} or {@link
- * dev.portolan.control.peer.PeerTransport.NotSentException} when the question surely had no effect.
+ * The operations that only the leader can serve, whether it is this node or a peer. A future fails with {@link NotLeaderException} or {@link dev.portolan.control.peer.PeerTransport.NotSentException} if the request definitely had no effect.
  */
 public interface Leader {
-    /** Appends a command; answers with its index once it is committed and applied there. */
+    /**
+ * Appends a command. The future completes with its index after it is committed.
+ */
     CompletableFuture<Long> append(byte[] command, Duration patience);
 
-    /** An index that covers everything acknowledged before the question. */
+    /**
+ * Requests an index that covers every write acknowledged before this call.
+ */
     CompletableFuture<Long> confirmedIndex(Duration patience);
 
-    /** What stands behind a future's failure. */
+    /**
+ * Returns the cause of a {@link CompletionException}, or any other error unchanged.
+ */
     static Throwable cause(Throwable error) {
         return error instanceof CompletionException && error.getCause() != null
                 ? error.getCause()

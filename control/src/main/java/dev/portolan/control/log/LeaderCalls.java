@@ -15,13 +15,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Carries the commands and reads of this node to whoever leads, and waits until this node has
- * applied what was answered. Blocking; safe for use by many threads.
+ * The client side of the log: sends proposals and ReadIndex requests to the current leader, and waits until this node has applied the returned index. Blocking and thread-safe.
  */
 public final class LeaderCalls {
     private static final Duration RETRY = Duration.ofMillis(20);
 
-    /** Commands of this node that are on their way at the same time. */
+    /**
+ * The limit on concurrent proposals from this node.
+ */
     private static final int IN_FLIGHT = 1_024;
 
     private final Supplier<Leader> leader;
@@ -31,8 +32,9 @@ public final class LeaderCalls {
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT);
 
     /**
-     * @param leader as far as this node knows now
-     */
+ * Creates a client.
+ * @param leader supplies the currently known leader for each attempt
+ */
     public LeaderCalls(Supplier<Leader> leader, AppliedIndex applied, BooleanSupplier closed) {
         this.leader = leader;
         this.applied = applied;
@@ -40,20 +42,18 @@ public final class LeaderCalls {
         this.expiry = new Expiry(closed);
     }
 
-    /** As {@link CommandLog#propose}. */
+    /**
+ * See {@link CommandLog#propose}.
+ */
     public LogIndex propose(byte[] command, Duration patience) {
         if (command.length > CommandLog.LARGEST_COMMAND) {
             throw new StoreException(
                     Reason.TOO_LARGE,
-                    "the command has "
-                            + command.length
-                            + " bytes, at most "
-                            + CommandLog.LARGEST_COMMAND
-                            + " fit");
+                    "the command has " + command.length + " bytes; the limit is " + CommandLog.LARGEST_COMMAND);
         }
         Deadline deadline = Deadline.in(patience);
         if (!enter(deadline)) {
-            throw unavailable("more than " + IN_FLIGHT + " commands of this node are on their way");
+            throw unavailable("this node already has " + IN_FLIGHT + " commands in flight");
         }
         try {
             return ask(there -> there.append(command, deadline.left()), deadline, Reason.AMBIGUOUS);
@@ -62,16 +62,18 @@ public final class LeaderCalls {
         }
     }
 
-    /** As {@link CommandLog#readIndex}. */
+    /**
+ * See {@link CommandLog#readIndex}.
+ */
     public LogIndex readIndex(Duration patience) {
         Deadline deadline = Deadline.in(patience);
         return ask(there -> there.confirmedIndex(deadline.left()), deadline, Reason.UNAVAILABLE);
     }
 
     /**
-     * Tries until the leader has answered; {@code inDoubt} is the reason when the last try may have
-     * had an effect.
-     */
+ * Calls the leader, retrying until the deadline while that is safe.
+ * @param inDoubt the failure reason to report if the last attempt may have taken effect
+ */
     private LogIndex ask(
             Function<Leader, CompletableFuture<Long>> question, Deadline deadline, Reason inDoubt) {
         while (!deadline.isOver()) {
@@ -90,18 +92,17 @@ public final class LeaderCalls {
                                 || e.getCause() instanceof PeerTransport.NotSentException;
                 if (!harmless) {
                     throw new StoreException(
-                            inDoubt, "the leader's answer was lost: " + e.getCause(), e);
+                            inDoubt, "the leader's response was lost: " + e.getCause(), e);
                 }
                 pause(deadline);
             } catch (TimeoutException e) {
                 throw new StoreException(
                         inDoubt,
-                        "no answer of the leader was applied here in time; this node is at entry "
-                                + applied.get(),
+                        "timed out waiting for the leader or for this node to catch up; the applied index is " + applied.get(),
                         e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new StoreException(inDoubt, "interrupted while the leader was asked", e);
+                throw new StoreException(inDoubt, "interrupted while waiting for the leader's response", e);
             }
         }
         throw unavailable("the control cluster has no leader that this node can reach");
@@ -112,7 +113,7 @@ public final class LeaderCalls {
             return inFlight.tryAcquire(deadline.leftNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw unavailable("interrupted before the command was on its way");
+            throw unavailable("interrupted before the command was sent");
         }
     }
 

@@ -14,8 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The leadership of this node as others see it; listeners are called one at a time on a thread of
- * their own.
+ * The {@link Leadership} that a log engine publishes to the rest of the process. Listeners run one at a time on a dedicated thread.
  */
 public final class LeaderState implements Leadership, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderState.class);
@@ -37,7 +36,9 @@ public final class LeaderState implements Leadership, AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Takes over a new value and calls the listeners if it differs; nothing once it is closed. */
+    /**
+ * Sets the term in which this node leads, and notifies the listeners if it changed. Does nothing once closed.
+ */
     public synchronized void set(Optional<Term> now) {
         if (closed || leading.equals(now)) {
             return;

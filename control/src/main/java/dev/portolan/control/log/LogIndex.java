@@ -1,13 +1,17 @@
 package dev.portolan.control.log;
 
-/** A position in the log. It has gaps, and is neither a revision nor a term. */
+/**
+ * The index of a log entry, as distinct from a store revision or a term. The indexes of consecutive commands may have gaps.
+ */
 public record LogIndex(long value) implements Comparable<LogIndex> {
-    /** Before the first entry. */
+    /**
+ * The index before the first entry.
+ */
     public static final LogIndex NONE = new LogIndex(0);
 
     public LogIndex {
         if (value < 0) {
-            throw new IllegalArgumentException("an index is not negative: " + value);
+            throw new IllegalArgumentException("a log index must not be negative: " + value);
         }
     }
 

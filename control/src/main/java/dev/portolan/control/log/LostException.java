@@ -1,10 +1,12 @@
 package dev.portolan.control.log;
 
-/** The command may be in the log or not. */
+/**
+ * Thrown when the leader steps down while a proposal is in flight. The command may or may not be committed.
+ */
 public final class LostException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public LostException(String cause) {
-        super("leadership was lost while the command was on its way: " + cause);
+        super("leadership was lost while the command was in flight: " + cause);
     }
 }

@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The log of a group of nodes in one process, without disk, network or threads: a command is
- * applied at every node that is not held back before {@link #propose} returns. For simulations and
- * tests.
+ * An in-process {@link CommandLog} for tests and simulations, without disk, network or threads. Every node that is not paused applies a command before {@link #propose} returns.
  */
 public final class MemoryCommandLog implements CommandLog {
     private static final class Entry {
@@ -26,7 +24,9 @@ public final class MemoryCommandLog implements CommandLog {
         }
     }
 
-    /** The entries that all nodes share. */
+    /**
+ * The log, term and leader that all nodes share.
+ */
     private static final class Group {
         final List<Entry> entries = new ArrayList<>();
         final List<MemoryCommandLog> nodes = new ArrayList<>();
@@ -49,7 +49,9 @@ public final class MemoryCommandLog implements CommandLog {
         group.nodes.add(this);
     }
 
-    /** One node for each state; the first leads in term 1. */
+    /**
+ * Creates one node per state machine. The first node is the leader of term 1.
+ */
     public static List<MemoryCommandLog> group(List<ReplicatedState> states) {
         Group group = new Group();
         states.forEach(state -> new MemoryCommandLog(group, state));
@@ -61,7 +63,7 @@ public final class MemoryCommandLog implements CommandLog {
         synchronized (group) {
             checkOpen();
             if (held) {
-                throw new StoreException(Reason.UNAVAILABLE, "this node is held back");
+                throw new StoreException(Reason.UNAVAILABLE, "this node is paused");
             }
             group.entries.add(new Entry(new Term(group.term), command.clone()));
             group.nodes.forEach(MemoryCommandLog::catchUp);
@@ -74,7 +76,7 @@ public final class MemoryCommandLog implements CommandLog {
         synchronized (group) {
             checkOpen();
             if (held) {
-                throw new StoreException(Reason.UNAVAILABLE, "this node is held back");
+                throw new StoreException(Reason.UNAVAILABLE, "this node is paused");
             }
             return new LogIndex(applied);
         }
@@ -120,16 +122,17 @@ public final class MemoryCommandLog implements CommandLog {
     }
 
     /**
-     * Holds this node back from now on: it applies nothing and serves nothing, until {@link
-     * #release}.
-     */
+ * Stops this node from applying entries and serving requests until {@link #release}.
+ */
     public void hold() {
         synchronized (group) {
             held = true;
         }
     }
 
-    /** Lets this node catch up. */
+    /**
+ * Resumes this node and applies the entries it missed.
+ */
     public void release() {
         synchronized (group) {
             held = false;
@@ -138,8 +141,8 @@ public final class MemoryCommandLog implements CommandLog {
     }
 
     /**
-     * Takes over the state of another node as a snapshot, as a node does that is too far behind.
-     */
+ * Installs a snapshot of another node's state, as a follower that lags too far would.
+ */
     public void restoreFrom(MemoryCommandLog other) {
         synchronized (group) {
             LogIndex index = new LogIndex(other.applied);

@@ -1,10 +1,12 @@
 package dev.portolan.control.log;
 
-/** The node that was asked does not lead: the question has had no effect. */
+/**
+ * Thrown when a request reaches a node that is not the leader. The request had no effect and can be retried.
+ */
 public final class NotLeaderException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public NotLeaderException() {
-        super("this node does not lead");
+        super("this node is not the leader");
     }
 }

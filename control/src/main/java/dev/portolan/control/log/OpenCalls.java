@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What this node was asked as the leader, until it is answered: by what is committed or confirmed,
- * or by the news that it never will be. Used by the loop's thread.
+ * The proposals and ReadIndex requests that the leader has accepted but not yet completed. Confined to the Raft thread.
  */
 final class OpenCalls {
     private final Raft raft;
@@ -20,7 +19,9 @@ final class OpenCalls {
     private final Deque<Proposed> proposed = new ArrayDeque<>();
     private final Deque<Reading> reading = new ArrayDeque<>();
 
-    /** An entry that this node has appended as the leader of a term. */
+    /**
+ * An entry that this node appended as leader and that awaits commitment.
+ */
     private record Proposed(Position position, CompletableFuture<Long> index) {}
 
     private record Reading(Raft.Ticket ticket, CompletableFuture<Long> index) {}
@@ -29,7 +30,9 @@ final class OpenCalls {
         this.raft = raft;
     }
 
-    /** Appended with the next {@link #append}. */
+    /**
+ * Buffers a proposal until the next {@link #append}.
+ */
     void propose(Input.Propose proposal) {
         proposals.add(proposal);
     }
@@ -41,16 +44,17 @@ final class OpenCalls {
     }
 
     /**
-     * An entry that is appended already.
-     *
-     * @param position empty where this node could not
-     */
+ * Completes {@code index} once an already appended entry is committed.
+ * @param position empty if Raft rejected the entry, which fails the future
+ */
     void await(Optional<Position> position, CompletableFuture<Long> index) {
         position.ifPresentOrElse(
                 there -> proposed.add(new Proposed(there, index)), () -> refuse(index));
     }
 
-    /** Appends what was proposed, all of it at once. */
+    /**
+ * Appends all buffered proposals as one batch.
+ */
     void append() {
         if (proposals.isEmpty()) {
             return;
@@ -67,10 +71,9 @@ final class OpenCalls {
     }
 
     /**
-     * Answers what is committed, what is confirmed, and what will never be.
-     *
-     * @param leads whether this node does, in {@code term}
-     */
+ * Completes committed proposals and confirmed reads, and fails the requests of a lost leadership.
+ * @param leads true if this node is the leader of {@code term}
+ */
     void answer(long term, boolean leads) {
         while (!proposed.isEmpty()
                 && proposed.element().position().term() == term
@@ -83,7 +86,7 @@ final class OpenCalls {
             done.index().complete(done.ticket().committed().index());
         }
         while (!proposed.isEmpty() && proposed.element().position().term() != term) {
-            proposed.remove().index().completeExceptionally(new LostException("a new term"));
+            proposed.remove().index().completeExceptionally(new LostException("a new term has started"));
         }
         while (!reading.isEmpty() && reading.element().ticket().term() != term) {
             refuse(reading.remove().index());
@@ -93,12 +96,14 @@ final class OpenCalls {
         }
     }
 
-    /** Tells everybody who waits that it was in vain. */
+    /**
+ * Fails every uncommitted proposal and unconfirmed read.
+ */
     void lose() {
         while (!proposed.isEmpty()) {
             proposed.remove()
                     .index()
-                    .completeExceptionally(new LostException("another node leads"));
+                    .completeExceptionally(new LostException("this node stepped down"));
         }
         while (!reading.isEmpty()) {
             refuse(reading.remove().index());

@@ -5,11 +5,12 @@ import dev.portolan.model.control.NodeName;
 import java.util.List;
 
 /**
- * The other nodes' states, which this node's state can ask beside the log: for what they hold,
- * never for what is agreed on. Blocking, bounded in time. Safe for use by many threads.
+ * A side channel from this node's state machine to those of its peers, for example to fetch snapshot data. It bypasses consensus, so a response reflects only that peer's local data. Calls block with a timeout. Thread-safe.
  */
 public interface Others {
-    /** None of them: a node alone, or a state without a network. */
+    /**
+ * No peers, for a single node or a state machine without a network.
+ */
     Others NONE =
             new Others() {
                 @Override
@@ -26,12 +27,10 @@ public interface Others {
     List<NodeName> nodes();
 
     /**
-     * What {@link ReplicatedState#answer} of another node says.
-     *
-     * @param question of at most 1 KiB
-     * @return at most 2 MiB
-     * @throws dev.portolan.model.resource.StoreException {@code UNAVAILABLE} when there is no
-     *     answer in time
-     */
+ * Calls {@link ReplicatedState#answer} on another node.
+ * @param question at most 1 KiB
+ * @return the response, at most 2 MiB
+ * @throws dev.portolan.model.resource.StoreException {@code UNAVAILABLE} if the node does not respond in time
+ */
     byte[] ask(NodeName node, byte[] question);
 }

@@ -41,8 +41,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The log on our own Raft: {@link Raft} decides, {@link RaftLoop} runs it over the {@link Journal}
- * and the connections between the nodes, {@link Applier} applies what is committed.
+ * The embedded log engine. It wires together the {@link Raft} algorithm, the {@link RaftLoop} that drives it over the {@link Journal} and the peer transport, and the {@link Applier} that applies committed entries.
  */
 public final class RaftCommandLog implements DurableLog, Steering {
     private static final Logger LOG = LoggerFactory.getLogger(RaftCommandLog.class);
@@ -50,7 +49,9 @@ public final class RaftCommandLog implements DurableLog, Steering {
 
     private static final MessageKind STEER = new MessageKind(71, "steer", 4 * 1024, 16 * 1024);
 
-    /** The loop answers at once, unless the disk holds it up. */
+    /**
+ * The timeout for local requests to the Raft loop, which responds immediately unless the disk stalls.
+ */
     private static final Duration ANSWERING = Duration.ofSeconds(10);
 
     private final NodeDirectory directory;
@@ -66,7 +67,9 @@ public final class RaftCommandLog implements DurableLog, Steering {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Function<byte[], byte[]>> answers = new CompletableFuture<>();
 
-    /** Waits for snapshots, which takes as long as the state is large. */
+    /**
+ * Saves snapshots off the Raft and apply threads, because the time needed grows with the state.
+ */
     private final ExecutorService snapshots =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("raft-snapshot").factory());
@@ -125,13 +128,10 @@ public final class RaftCommandLog implements DurableLog, Steering {
     }
 
     /**
-     * Starts this node's part of the log; it elects a leader with the others in the background. The
-     * state is that of the newest snapshot when this returns.
-     *
-     * @throws IllegalStateException when the directory is in use, damaged, or of another node or
-     *     cluster, or when the others would refuse the node's certificate
-     * @throws UncheckedIOException when the directory or the port cannot be used
-     */
+ * Starts this node. On return the state machine has been restored from the latest snapshot, and leader election continues in the background.
+ * @throws IllegalStateException if the directory is in use, is corrupt or belongs to another node or cluster, or if peers would reject this node's certificate
+ * @throws UncheckedIOException if the directory or the port cannot be used
+ */
     public static RaftCommandLog start(
             RaftOptions options, ReplicatedState state, FatalHandler fatal) {
         Opened opened = new Opened();
@@ -247,7 +247,7 @@ public final class RaftCommandLog implements DurableLog, Steering {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(Reason.AMBIGUOUS, "interrupted while the leader was asked", e);
+            throw new StoreException(Reason.AMBIGUOUS, "interrupted while waiting for the leader's response", e);
         }
     }
 
@@ -256,7 +256,9 @@ public final class RaftCommandLog implements DurableLog, Steering {
         answers.complete(how);
     }
 
-    /** What the loop answers; it always does while it runs. */
+    /**
+ * Waits for a result from the Raft loop, and maps timeouts and lost leadership to {@link StoreException}.
+ */
     private static <T> T answerOf(CompletableFuture<T> answer, Duration patience, Reason inDoubt) {
         try {
             return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
@@ -267,10 +269,10 @@ public final class RaftCommandLog implements DurableLog, Steering {
             }
             throw known;
         } catch (TimeoutException e) {
-            throw new StoreException(inDoubt, "no answer in time", e);
+            throw new StoreException(inDoubt, "timed out waiting for Raft to complete the request", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(inDoubt, "interrupted while waiting for an answer", e);
+            throw new StoreException(inDoubt, "interrupted while waiting for Raft to complete the request", e);
         }
     }
 
@@ -292,7 +294,9 @@ public final class RaftCommandLog implements DurableLog, Steering {
         }
     }
 
-    /** Has a snapshot of the state used by the journal once it is on disk. */
+    /**
+ * Makes a snapshot durable in the background, then has the Raft loop compact the journal.
+ */
     private void save(Snapshot taken) {
         snapshots.execute(() -> {
             try {
@@ -315,7 +319,9 @@ public final class RaftCommandLog implements DurableLog, Steering {
         return loop.isLeading() ? null : loop.leader();
     }
 
-    /** The other nodes, as the loop reaches them. */
+    /**
+ * Connects the Raft loop to the peer transport.
+ */
     private record Network(PeerTransport transport, RaftOptions options)
             implements RaftLoop.Surroundings {
         @Override

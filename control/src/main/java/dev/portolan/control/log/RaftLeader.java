@@ -3,12 +3,16 @@ package dev.portolan.control.log;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** This node, for as long as it leads. */
+/**
+ * The {@link Leader} that submits requests to this node's own Raft loop.
+ */
 final class RaftLeader implements Leader {
     private final RaftLoop loop;
     private final ReadRounds reads;
 
-    /** A round ends by itself: a leader that no majority confirms leads no more. */
+    /**
+ * Creates the endpoint. Read rounds need no timeout, because a leader without a quorum steps down and fails them.
+ */
     RaftLeader(RaftLoop loop) {
         this.loop = loop;
         this.reads =

@@ -31,36 +31,49 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The thread on which {@link Raft} and its journal live: takes what has happened, lets Raft decide,
- * sends, forces the journal, sends what had to wait for that, and hands on what is committed. While
- * the disk works, the next proposals gather, and share the next fsync.
+ * The event loop that owns {@link Raft} and the journal. Each iteration feeds the queued events to Raft, sends its messages, syncs the journal, sends the acknowledgements that had to wait for the sync, and passes committed entries to the apply thread.
+ * 
+ * <p>Proposals that arrive during an fsync share the next one (group commit).
  */
 final class RaftLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLoop.class);
 
-    /** What may wait; more messages are dropped, as a network does, and more questions refused. */
+    /**
+ * When the queue is full, peer messages are dropped, which Raft tolerates, and client requests are rejected.
+ */
     private static final int WAITING = 16_384;
 
-    /** Inputs that are taken in one go. */
     private static final int BATCH = 1_024;
 
-    /** Committed entries that are handed on in one go, in bytes. */
+    /**
+ * The size of one batch of committed entries passed to the apply thread.
+ */
     private static final int HANDED = 1024 * 1024;
 
     private static final long CLOSING_MILLIS = 10_000;
 
-    /** How often a leader asks itself whether its disk is too slow, in nanoseconds. */
+    /**
+ * The interval at which a leader checks whether its disk is too slow.
+ */
     private static final long LOOK_AT_DISK = 1_000_000_000L;
 
-    /** How often it says whom it waits for, in nanoseconds; not before that time is over. */
+    /**
+ * The interval between warnings that there is no leader, and the delay before the first one.
+ */
     private static final long COMPLAINING = 5_000_000_000L;
 
-    /** What the loop does to the world, beside the journal. */
+    /**
+ * The loop's access to the network.
+ */
     interface Surroundings {
-        /** May lose it; must not block. */
+        /**
+ * Sends a message, best effort. Must not block.
+ */
         void send(Letter letter);
 
-        /** Other nodes belong to the cluster now. */
+        /**
+ * Replaces the set of peers after a membership change.
+ */
         void meet(Collection<NodeAddress> peers);
     }
 
@@ -78,37 +91,47 @@ final class RaftLoop implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "raft");
     private volatile boolean closed;
 
-    /** Who leads, as far as this node knows; written by the thread. */
+    /**
+ * The known leader. Written only by the Raft thread.
+ */
     private volatile @Nullable NodeName leader;
 
-    /** Written by the thread, before it says what goes against the one before. */
+    /**
+ * Responds to heartbeats on network threads. The Raft thread clears it before sending any message that contradicts it.
+ */
     private volatile @Nullable Echo echo;
 
     private volatile @Nullable Echoed echoed;
 
-    /** The newest answer that the loop was not asked for, in its time. */
+    /**
+ * The latest heartbeat that bypassed the loop, with its time on the loop's clock.
+ */
     private record Echoed(Echo echo, long at) {}
 
-    // from here on used by the thread
+    // The fields below are confined to the Raft thread.
     private final OpenCalls calls;
     private long term;
     private long handedOn;
     private long metSince = -1;
     private boolean installing;
 
-    /** What it takes to force the journal, a moving average. */
+    /**
+ * A moving average of the journal's fsync time.
+ */
     private long forcing;
 
     private long diskLookedAtAt;
     private long complainedAt;
 
-    /** The entry that must be applied here before others hear that this node leads. */
+    /**
+ * The index that this node must apply before it publishes its leadership.
+ */
     private long begun;
 
     /**
-     * @param silence after which a node is not counted on
-     * @param clock nanoseconds since the node started
-     */
+ * Creates the loop without starting it.
+ * @param clock supplies nanoseconds since the node started
+ */
     RaftLoop(
             NodeName self,
             Raft raft,
@@ -139,9 +162,8 @@ final class RaftLoop implements AutoCloseable {
     }
 
     /**
-     * Another node says something; lost when too much waits. A heartbeat is answered at once, on
-     * the caller's thread.
-     */
+ * Queues a peer's message, or drops it if the queue is full. A plain heartbeat is answered directly on the calling thread.
+ */
     void receive(NodeName from, Message message) {
         Echo known = echo;
         Optional<Message> answer = known == null ? Optional.empty() : known.answer(from, message);
@@ -153,12 +175,16 @@ final class RaftLoop implements AutoCloseable {
         }
     }
 
-    /** Tells the loop something; false when too much waits. */
+    /**
+ * Queues an event without blocking. Returns false if the queue is full or the loop is closed.
+ */
     boolean offer(Input input) {
         return !closed && inputs.offer(input);
     }
 
-    /** Tells the loop something that must not be lost; may block for a moment. */
+    /**
+ * Queues an event that must not be dropped, blocking while the queue is full.
+ */
     void put(Input input) {
         try {
             while (!closed && !inputs.offer(input, CLOSING_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -181,7 +207,9 @@ final class RaftLoop implements AutoCloseable {
         return closed;
     }
 
-    /** Returns when the thread has ended; whoever waits for an answer is told that it is lost. */
+    /**
+ * Stops the thread and waits for it. Uncommitted proposals and unconfirmed reads fail.
+ */
     @Override
     public void close() {
         closed = true;
@@ -196,7 +224,7 @@ final class RaftLoop implements AutoCloseable {
     private void run() {
         try {
             List<Input> batch = new ArrayList<>(BATCH);
-            // What was committed before the start is applied without asking anybody.
+            // Replay the entries known to be committed without waiting for a leader.
             settle();
             while (!closed) {
                 Input first =
@@ -222,7 +250,7 @@ final class RaftLoop implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
             if (!closed) {
-                fatal.stop("this node's part in the log ended", e);
+                fatal.stop("the Raft loop failed", e);
             }
         }
     }
@@ -259,7 +287,9 @@ final class RaftLoop implements AutoCloseable {
         }
     }
 
-    /** Decides, sends and forces until there is nothing left to do. */
+    /**
+ * Advances Raft, sends and syncs until the journal has no unsynced entries, then publishes the results.
+ */
     private void settle() {
         boolean unsettled = true;
         while (unsettled) {
@@ -293,7 +323,7 @@ final class RaftLoop implements AutoCloseable {
             SlowDisk.successor(raft.status(now), Duration.ofNanos(forcing), silence)
                     .ifPresent(better -> {
                         LOG.warn(
-                                "node={} leader={} cause=\"forcing this disk takes {} ms\"",
+                                "node={} leader={} cause=\"transferring leadership: fsync takes {} ms on this node\"",
                                 self,
                                 better,
                                 TimeUnit.NANOSECONDS.toMillis(forcing));
@@ -303,7 +333,9 @@ final class RaftLoop implements AutoCloseable {
         return true;
     }
 
-    /** Notices who leads, and who belongs to the cluster. */
+    /**
+ * Publishes changes of term, leader and membership.
+ */
     private void follow() {
         if (raft.term() != term || !raft.isLeading()) {
             leadership.set(Optional.empty());
@@ -331,7 +363,9 @@ final class RaftLoop implements AutoCloseable {
         }
     }
 
-    /** Says whom it waits for when nobody leads. */
+    /**
+ * Logs, rate-limited, which voters did not respond to the last campaign.
+ */
     private void complain() {
         long now = clock.getAsLong();
         if (raft.silent().isEmpty() || now < complainedAt + COMPLAINING) {
@@ -343,7 +377,7 @@ final class RaftLoop implements AutoCloseable {
                 self,
                 raft.silent(),
                 raft.membersSince() == 0
-                        ? "a cluster begins when all its nodes have been heard once"
+                        ? "all initial nodes must be reachable to bootstrap the cluster"
                         : "a leader needs a majority of " + raft.members());
     }
 
@@ -372,11 +406,7 @@ final class RaftLoop implements AutoCloseable {
                 switch (reason) {
                     case REMOVED -> "this node was removed from the control cluster";
                     case ANOTHER_DISK ->
-                            "the control cluster knows node "
-                                    + self
-                                    + " by another disk: what it had confirmed is lost. Remove it"
-                                    + " from the cluster, empty its directory, add it again and"
-                                    + " start it so that it joins";
+                            "the control cluster knows node " + self + " by another disk ID, so the entries it acknowledged are lost. Remove it from the cluster, empty its data directory, add it again and start it with --join";
                 },
                 new IllegalStateException("excluded: " + reason));
     }

@@ -11,15 +11,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a node takes part in a log.
- *
- * @param cluster the name of the control cluster; nodes of another one are turned away
- * @param peers the nodes that found the cluster, this one among them; for a node that joins, those
- *     that it can expect to hear from. Not looked at once the log knows better
- * @param join whether the cluster is there already and will add this node
- * @param directory the node's own, on a disk
- * @param credentials what this node shows the others; without them it is alone and listens nowhere
- * @param routes where this node reaches others, if that is not where the log says that they are
+ * The settings of one node of the embedded Raft engine.
+ * @param cluster the control cluster's name; nodes of other clusters are rejected
+ * @param peers the initial members including this node or, when joining, the nodes expected to contact it. A membership in the log takes precedence
+ * @param join true to wait to be added to an existing cluster instead of bootstrapping one
+ * @param directory the node's data directory
+ * @param credentials the peer TLS credentials; without them the node runs alone and opens no port
+ * @param routes addresses to dial instead of the ones recorded in the membership
  */
 public record RaftOptions(
         String cluster,
@@ -36,7 +34,9 @@ public record RaftOptions(
         PeerSettings.check(self, peers, peers.size() > 1 || join, credentials);
     }
 
-    /** A peer as this node reaches it. */
+    /**
+ * Returns the address to dial for a peer.
+ */
     NodeAddress route(NodeAddress known) {
         return routes.stream()
                 .filter(peer -> peer.node().equals(known.node()))

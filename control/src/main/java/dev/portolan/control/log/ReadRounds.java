@@ -6,8 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Batches reads: while one round of confirmation is under way, everybody who asks shares the next
- * one, which starts after the last of them has asked.
+ * A batcher for ReadIndex requests. While one round of leadership confirmation is in flight, new requests share the next round. They cannot use the current one, whose index may miss a recently acknowledged write. Thread-safe.
  */
 public final class ReadRounds {
     private final Supplier<CompletableFuture<Long>> round;
@@ -16,13 +15,16 @@ public final class ReadRounds {
     private @Nullable CompletableFuture<Long> next;
 
     /**
-     * @param round must complete in bounded time
-     */
+ * Creates a batcher.
+ * @param round starts a round, which must complete in bounded time
+ */
     public ReadRounds(Supplier<CompletableFuture<Long>> round) {
         this.round = round;
     }
 
-    /** The result of a round that starts after this call. */
+    /**
+ * Returns the result of a round that starts no earlier than this call.
+ */
     public CompletableFuture<Long> join() {
         CompletableFuture<Long> mine;
         synchronized (this) {

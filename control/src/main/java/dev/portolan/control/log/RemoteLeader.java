@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Whichever other node leads, asked over the connections between the nodes. */
+/**
+ * The {@link Leader} that forwards requests to another node over the peer transport.
+ */
 public final class RemoteLeader implements Leader {
     private static final int DONE = 0;
     private static final int NOT_LEADER = 1;
@@ -29,14 +31,17 @@ public final class RemoteLeader implements Leader {
     private final Supplier<@Nullable NodeName> leader;
 
     /**
-     * @param leader who leads, as far as this node knows; null when that is nobody or this node
-     */
+ * Creates the endpoint.
+ * @param leader supplies the known leader, or null if there is none or it is this node
+ */
     public RemoteLeader(PeerTransport transport, Supplier<@Nullable NodeName> leader) {
         this.transport = transport;
         this.leader = leader;
     }
 
-    /** Answers what the others ask of this node. */
+    /**
+ * Registers the handlers for requests that peers forward to this node.
+ */
     public static void serve(PeerTransport transport, Leader here, Duration patience) {
         transport.handle(PROPOSE, command -> answer(here.append(command, patience)));
         transport.handle(READ_INDEX, nothing -> answer(here.confirmedIndex(patience)));
@@ -83,7 +88,7 @@ public final class RemoteLeader implements Leader {
         static Answer read(WireReader in) {
             int status = in.tag();
             if (status > LOST) {
-                throw in.malformed(status + " is no status");
+                throw in.malformed("unknown status " + status);
             }
             return new Answer(status, in.natural());
         }
@@ -94,7 +99,7 @@ public final class RemoteLeader implements Leader {
                 case NOT_LEADER -> throw new NotLeaderException();
                 default ->
                         throw new IllegalStateException(
-                                "the leader lost its place, or did not get a majority in time");
+                                "the leader stepped down or did not reach a quorum in time");
             };
         }
     }

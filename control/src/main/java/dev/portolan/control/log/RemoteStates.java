@@ -14,9 +14,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The other nodes' states, asked over the connections between the nodes. */
+/**
+ * The implementation of {@link Others} on the peer transport.
+ */
 public final class RemoteStates implements Others {
-    private static final MessageKind ASK = new MessageKind(66, "ask state", 1024, 2 * 1024 * 1024);
+    private static final MessageKind ASK = new MessageKind(66, "state query", 1024, 2 * 1024 * 1024);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final PeerTransport transport;
@@ -27,7 +29,9 @@ public final class RemoteStates implements Others {
         this.self = self;
     }
 
-    /** Answers what the others ask of this node's state, which may read its disk for that. */
+    /**
+ * Registers the handler for peers' queries. Each query runs on a virtual thread, because it may read from disk.
+ */
     public static void serve(PeerTransport transport, ReplicatedState state) {
         Executor threads = task -> Thread.ofVirtual().name("state-answers").start(task);
         transport.handle(
@@ -48,11 +52,11 @@ public final class RemoteStates implements Others {
                     .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new StoreException(
-                    Reason.UNAVAILABLE, "node " + node + " does not answer: " + e.getMessage(), e);
+                    Reason.UNAVAILABLE, "node " + node + " did not respond: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException(
-                    Reason.UNAVAILABLE, "interrupted while node " + node + " was asked", e);
+                    Reason.UNAVAILABLE, "interrupted while querying node " + node, e);
         }
     }
 }

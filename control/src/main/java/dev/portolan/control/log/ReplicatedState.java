@@ -3,47 +3,42 @@ package dev.portolan.control.log;
 import dev.portolan.model.control.Term;
 
 /**
- * What a log is applied to. Called by one thread at a time, in the order of the log, but for {@link
- * #answer}; deterministic. Whatever it throws stops the process: a state that has missed a command
- * must not go on.
+ * The deterministic state machine to which a log applies its commands. Except for {@link #answer} and {@link #awaitSnapshot}, calls come from one thread at a time, in log order. A failure stops the process, because a replica that skips a command would diverge.
  */
 public interface ReplicatedState {
     /**
-     * @param term of the leader that proposed the command
-     */
+ * Applies a committed command.
+ * @param term the term of the leader that appended it
+ */
     void apply(LogIndex index, Term term, byte[] command);
 
     /**
-     * The whole state after the last command that was applied, or what names it. Nothing is applied
-     * until this returns.
-     *
-     * @param index the last entry that was applied
-     */
+ * Returns the serialized state, or a reference to it. No command is applied during the call.
+ * @param index the last applied index
+ */
     byte[] snapshot(LogIndex index);
 
     /**
-     * Returns when the last {@link #snapshot} can be restored here whatever happens. The log drops
-     * no entry that it covers before that.
-     */
+ * Blocks until the latest {@link #snapshot} is durable on this node. The log discards no entry that it covers before then.
+ */
     default void awaitSnapshot() {}
 
     /**
-     * Replaces the state by one that {@link #snapshot} gave, here or on another node, or by a later
-     * one.
-     *
-     * @param index the last entry that is in the snapshot
-     * @return the last entry that is in the state now; not before {@code index}
-     */
+ * Replaces the state with a {@link #snapshot} from any node. An implementation may restore a later state instead.
+ * @param index the last index included in the snapshot
+ * @return the last index included in the restored state, at least {@code index}
+ */
     LogIndex restore(LogIndex index, byte[] snapshot);
 
-    /** Whom this state can ask; told once, before anything else. */
+    /**
+ * Provides access to the peers' state machines. Called once, before any other method.
+ */
     default void meet(Others others) {}
 
     /**
-     * Answers another node's state, see {@link Others#ask}. Called by many threads at any time; may
-     * block.
-     */
+ * Serves a peer's {@link Others#ask}. May block, and may be called concurrently at any time.
+ */
     default byte[] answer(byte[] question) {
-        throw new UnsupportedOperationException("this state has no answers");
+        throw new UnsupportedOperationException("this state machine does not support queries");
     }
 }

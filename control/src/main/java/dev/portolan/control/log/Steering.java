@@ -9,42 +9,35 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Who belongs to the log, and who leads it. Blocking, bounded by the patience given; safe for use
- * by many threads.
+ * The administrative operations of a Raft node: status, membership changes and leadership transfer. Calls block with a timeout. Thread-safe.
  */
 public interface Steering {
-    /** As this node sees it now. */
+    /**
+ * Returns this node's current view of the cluster.
+ */
     Status status();
 
     /**
-     * Puts other members in force, if this node leads.
-     *
-     * @param next makes them from what the leader knows at that moment; what it throws is thrown
-     *     here
-     * @return false when nothing was changed: this node does not lead, or another change is under
-     *     way
-     * @throws dev.portolan.model.resource.StoreException {@code AMBIGUOUS} when the change may
-     *     still come to be in force
-     */
+ * Proposes a membership change and waits until it is committed.
+ * @param next computes the new membership from the leader's status; its exceptions propagate to the caller
+ * @return false if nothing changed, for example because this node is not the leader or another change is in progress
+ * @throws dev.portolan.model.resource.StoreException {@code AMBIGUOUS} if the change may still take effect
+ */
     boolean change(Function<Status, Members> next, Duration patience);
 
     /**
-     * Begins to hand leadership over, if this node leads; the other takes it once it has the whole
-     * log, or does not.
-     */
+ * Starts a leadership transfer, which succeeds only if the target catches up in time. Returns false if this node is not the leader or the target is not another voter.
+ */
     boolean handOver(NodeName to);
 
     /**
-     * Asks the node that leads, as far as this one knows.
-     *
-     * @return empty when none is known, or it does not answer
-     */
+ * Sends an administrative request to the leader.
+ * @return the response, or empty if no other node is known to lead or it does not respond
+ */
     Optional<byte[]> askLeader(byte[] question, Duration patience);
 
     /**
-     * Answers what {@link #askLeader} of other nodes brings here.
-     *
-     * @param answers may block
-     */
+ * Sets the handler for requests that peers send with {@link #askLeader}. The handler may block.
+ */
     void answer(Function<byte[], byte[]> answers);
 }

@@ -1,7 +1,5 @@
 /**
- * An ordered, replicated, durable log of commands behind one narrow interface, {@link
- * dev.portolan.control.log.CommandLog}: on our own Raft, and in memory. The one on Atomix is in a
- * package of its own.
+ * The {@link dev.portolan.control.log.CommandLog} interface to an ordered, replicated and durable log, with implementations on the embedded Raft and in memory. The Atomix implementation has its own package.
  */
 @NullMarked
 package dev.portolan.control.log;

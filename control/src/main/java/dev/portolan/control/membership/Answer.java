@@ -19,15 +19,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a node answers to a {@link Question}. */
+/**
+ * The response to a {@link Question}, with its wire encoding.
+ */
 public sealed interface Answer {
-    WireCodec<Answer> CODEC = new WireCodec<>("answer about nodes", Answer::write, Answer::read);
+    WireCodec<Answer> CODEC = new WireCodec<>("membership response", Answer::write, Answer::read);
 
     record Seen(View view) implements Answer {}
 
     record Became(Outcome outcome) implements Answer {}
 
-    /** Nothing was done: another node leads, or none. */
+    /**
+ * The receiver is not the leader, and the request had no effect.
+ */
     record NotLeading() implements Answer {}
 
     private static void write(WireWriter out, Answer answer) {
@@ -70,7 +74,7 @@ public sealed interface Answer {
             case 2 -> new Became(new Done(new NodeName(in.text())));
             case 3 -> new Became(new Refused(in.choice(Refused.Reason.values()), in.text()));
             case 4 -> new NotLeading();
-            default -> throw in.malformed("the unknown answer " + tag);
+            default -> throw in.malformed("unknown response type " + tag);
         };
     }
 

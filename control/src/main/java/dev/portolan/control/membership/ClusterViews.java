@@ -11,7 +11,9 @@ import dev.portolan.model.control.NodeName;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The cluster as one node sees it, for people. */
+/**
+ * The conversion from a node's Raft status to the view that {@code portolan nodes} shows.
+ */
 public final class ClusterViews {
     private ClusterViews() {}
 

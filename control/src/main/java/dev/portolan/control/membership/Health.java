@@ -11,30 +11,33 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * How the nodes are doing, by what their leader knows.
- *
- * @param silence after which a node is not counted on
+ * The liveness and replication lag of the control nodes, as the leader sees them.
+ * @param silence the time without contact after which a node counts as inactive
  */
 record Health(Status status, Duration silence) {
-    /** A busy leader is always some entries ahead; this many take a moment to catch up with. */
+    /**
+ * A busy leader is always ahead. A follower within this many entries catches up quickly.
+ */
     private static final long NEAR = 10_000;
 
     Health {
         if (status.role() != Status.Role.LEADER) {
             throw new IllegalArgumentException(
-                    status.self() + " does not lead, and knows nothing of the others");
+                    status.self() + " is not the leader, so it does not track follower progress");
         }
     }
 
     /**
-     * A leader that has just begun takes everybody for awake, until they have confirmed something.
-     */
+ * Returns true if the node responded recently. It must also have acknowledged an entry, because a new leader starts out treating every node as just contacted.
+ */
     boolean isHeard(Member member) {
         Progress known = progress(member);
         return known.match() > 0 && known.silentNanos() < silence.toNanos();
     }
 
-    /** Whether it would confirm a new entry at once. */
+    /**
+ * Returns true if the node is active and close enough to acknowledge a new entry promptly.
+ */
     boolean isReady(Member member) {
         return isHeard(member) && behind(member) <= NEAR;
     }
@@ -47,7 +50,9 @@ record Health(Status status, Duration silence) {
         return members.voters().stream().filter(counts).count() >= members.majority();
     }
 
-    /** {@code b is 120000 entries behind, c has been silent for 12 s}. */
+    /**
+ * Returns a text such as {@code b is 120000 entries behind, c has been silent for 12 s}.
+ */
     String complaints(List<Member> members) {
         return members.stream()
                 .filter(member -> !isReady(member))
@@ -62,7 +67,7 @@ record Health(Status status, Duration silence) {
                 silent.compareTo(silence) >= 0
                         ? "has been silent for " + silent.toSeconds() + " s"
                         : known.match() == 0
-                                ? "has confirmed nothing yet"
+                                ? "has acknowledged no entries yet"
                                 : "is " + behind(member) + " entries behind";
         return member.id() + " " + what;
     }
@@ -73,7 +78,7 @@ record Health(Status status, Duration silence) {
         }
         Progress known = status.progress().get(member.id());
         if (known == null) {
-            throw new IllegalArgumentException("the leader does not know " + member.id());
+            throw new IllegalArgumentException("the leader tracks no progress for node " + member.id());
         }
         return known;
     }

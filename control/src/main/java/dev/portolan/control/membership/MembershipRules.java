@@ -14,49 +14,47 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Which changes of the control cluster are sound. To be asked of the leader's own {@link Status}
- * alone: nobody else knows how the others are doing. {@code silence} is after what time without a
- * word a node is not counted on: the election timeout.
+ * The rules that decide whether a membership change or leadership transfer is safe. Pass the leader's {@link Status}, because only the leader tracks follower progress. A node counts as inactive after an election timeout without contact.
  */
 public final class MembershipRules {
-    /** Five, and the one that replaces one of them. */
+    /**
+ * Five nodes plus one replacement.
+ */
     private static final int MOST = 6;
 
     private MembershipRules() {}
 
-    /** The members with a node that is to catch up. */
+    /**
+ * Validates an addition and returns the membership with the node as a learner.
+ */
     public static Ruling<Members> add(Status status, NodeAddress added) {
         Members members = status.members();
         Optional<Member> namesake = members.find(added.node());
         if (namesake.isPresent()) {
             return Ruling.denied(
                     Reason.EXISTS,
-                    added.node()
-                            + " belongs to the cluster already, at "
-                            + namesake.get().peer().hostAndPort()
-                            + "; if it comes back with an empty disk or at another address, remove"
-                            + " it first");
+                    added.node() + " already belongs to the cluster, at " + namesake.get().peer().hostAndPort() + "; to add it with an empty disk or a new address, remove it first");
         }
         for (Member member : members.all()) {
             if (member.peer().hostAndPort().equals(added.hostAndPort())) {
                 return Ruling.denied(
                         Reason.EXISTS,
-                        added.hostAndPort() + " is the address of " + member.id() + " already");
+                        added.hostAndPort() + " is already the address of " + member.id());
             }
         }
         if (members.all().size() >= MOST) {
             return Ruling.denied(
                     Reason.UNSAFE,
-                    "there are "
-                            + MOST
-                            + " nodes, and more only make writes slower: remove one first");
+                    "the cluster already has the maximum of " + MOST + " nodes: remove one first");
         }
         return againstUnreachable(members, added)
                 .map(why -> Ruling.<Members>denied(Reason.UNSAFE, why))
                 .orElseGet(() -> unlessBusy(status, members.with(Member.joining(added))));
     }
 
-    /** The members without a node. */
+    /**
+ * Validates a removal and returns the remaining membership. With {@code force}, the remaining quorum may be lagging.
+ */
     public static Ruling<Members> remove(
             Status status, NodeName id, boolean force, Duration silence) {
         Members members = status.members();
@@ -74,34 +72,26 @@ public final class MembershipRules {
         }
         Health health = new Health(status, silence);
         if (!Health.isMajority(rest, health::isHeard)) {
-            // Not to be forced: the change itself would never be committed, nor any that undoes it.
+            // --force does not override this: neither the change nor its reversal could ever be
+            // committed.
             return Ruling.denied(
                     Reason.UNSAFE,
-                    "without "
-                            + id
-                            + " no majority would be left, and nothing could be written any more: "
-                            + health.complaints(rest.voters())
-                            + "; bring back or remove what is silent first");
+                    "removing " + id + " would leave no quorum and block all writes: " + health.complaints(rest.voters()) + "; bring back or remove the unresponsive nodes first");
         }
         boolean isNeeded = member.get().votes() && health.isReady(member.get());
         if (!force && isNeeded && !Health.isMajority(rest, health::isReady)) {
             return Ruling.denied(
                     Reason.UNSAFE,
-                    "without "
-                            + id
-                            + " nothing could be written until the others have caught up: "
-                            + health.complaints(rest.voters())
-                            + "; wait for that, or force it");
+                    "removing " + id + " would block writes until the other nodes catch up: " + health.complaints(rest.voters()) + "; wait, or use --force");
         }
         return unlessBusy(status, rest);
     }
 
     /**
-     * Who leads next.
-     *
-     * @param to empty for the one that has the most of the log
-     * @return the leader itself where that is asked for: nothing is to be done then
-     */
+ * Chooses the target of a leadership transfer.
+ * @param to the requested node, or empty for the most up-to-date voter
+ * @return the target; if it is the current leader, no transfer is needed
+ */
     public static Ruling<NodeName> successor(
             Status status, Optional<NodeName> to, Duration silence) {
         Health health = new Health(status, silence);
@@ -127,14 +117,12 @@ public final class MembershipRules {
                                         ? status.self()
                                                 + " is the only node that votes: add another, and"
                                                 + " wait until it votes"
-                                        : "no other node could take over: "
-                                                + health.complaints(others)));
+                                        : "no other node can become leader: " + health.complaints(others)));
     }
 
     /**
-     * The members after a node that is alone has been given another address in its settings; empty
-     * where there is nothing to change. Until others join nobody else has to be told.
-     */
+ * Returns the updated membership if the only node of a cluster has a new configured address, or else empty. The change is safe because no peer uses the old address.
+ */
     public static Optional<Members> atOwnAddress(Status status, NodeAddress own) {
         List<Member> all = status.members().all();
         if (all.size() != 1 || !all.getFirst().id().equals(own.node())) {
@@ -159,16 +147,16 @@ public final class MembershipRules {
                 ? new Ruling.Granted<>(member.id())
                 : Ruling.denied(
                         Reason.UNSAFE,
-                        member.id() + " could not take over: " + health.complaint(member));
+                        member.id() + " cannot become leader: " + health.complaint(member));
     }
 
-    /** Nodes join from elsewhere: they cannot use an address that is good on one machine alone. */
+    /**
+ * Returns an error message if a wildcard or loopback address would keep the nodes from reaching each other.
+ */
     private static Optional<String> againstUnreachable(Members members, NodeAddress added) {
         if (isAnyAddress(added.host())) {
             return Optional.of(
-                    added.host()
-                            + " is where a node listens, not where it is reached: give an address"
-                            + " of its network");
+                    added.host() + " is a wildcard address: use an address that the other nodes can reach");
         }
         return members.all().stream()
                 .map(Member::peer)
@@ -177,13 +165,7 @@ public final class MembershipRules {
                                 || (isLoopback(peer.host()) && !isLoopback(added.host())))
                 .findFirst()
                 .map(peer ->
-                        peer.node()
-                                + " is at "
-                                + peer.host()
-                                + ", where "
-                                + added.node()
-                                + " cannot reach it: set control.raft there to an address of its"
-                                + " network, and restart it");
+                        peer.node() + " is at " + peer.host() + ", where " + added.node() + " cannot reach it: set its control.raft to a routable address and restart it");
     }
 
     private static boolean isAnyAddress(String host) {
@@ -199,17 +181,12 @@ public final class MembershipRules {
                 ? new Ruling.Granted<>(next)
                 : Ruling.denied(
                         Reason.BUSY,
-                        "another change of the nodes is under way: try again in a moment");
+                        "another membership change is in progress: try again in a moment");
     }
 
     private static <T> Ruling<T> unknown(Members members, NodeName id) {
         return Ruling.denied(
                 Reason.UNKNOWN,
-                "there is no node "
-                        + id
-                        + "; there are "
-                        + members.all().stream()
-                                .map(member -> member.id().value())
-                                .collect(Collectors.joining(", ")));
+                "there is no node " + id + "; the nodes are " + members.all().stream().map(member -> member.id().value()).collect(Collectors.joining(", ")));
     }
 }

@@ -8,12 +8,16 @@ import dev.portolan.model.control.NodeName;
 
 import java.util.Optional;
 
-/** What is asked of the leader about the nodes, as {@link WireCodec} between nodes. */
+/**
+ * An administrative request that a control node forwards to the leader, with its wire encoding.
+ */
 public sealed interface Question {
     WireCodec<Question> CODEC =
-            new WireCodec<>("question about nodes", Question::write, Question::read);
+            new WireCodec<>("membership request", Question::write, Question::read);
 
-    /** The node that is to be changed. */
+    /**
+ * Returns the node that the request names, if any.
+ */
     default Optional<NodeName> about() {
         return switch (this) {
             case Look look -> Optional.empty();
@@ -61,7 +65,7 @@ public sealed interface Question {
                             Optional.of(in.text())
                                     .filter(name -> !name.isEmpty())
                                     .map(NodeName::new));
-            default -> throw in.malformed("the unknown question " + tag);
+            default -> throw in.malformed("unknown request type " + tag);
         };
     }
 }

@@ -2,11 +2,14 @@ package dev.portolan.control.membership;
 
 import dev.portolan.model.control.ControlCluster.Refused;
 
-/** Whether a change may go ahead, and how. */
+/**
+ * The result of a check by {@link MembershipRules}.
+ */
 public sealed interface Ruling<T> {
     /**
-     * @param next what is to be put in force
-     */
+ * The change is safe.
+ * @param next the new membership, or the target of the leadership transfer
+ */
     record Granted<T>(T next) implements Ruling<T> {}
 
     record Denied<T>(Refused refusal) implements Ruling<T> {}

@@ -10,23 +10,25 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Whether somebody else should lead because the leader's disk is slow: every write waits for it,
- * while that of a follower holds nobody up as long as the others are quick.
+ * The policy that moves leadership away from a node with a slow disk. Every write waits for the leader's disk, whereas a slow follower delays nothing as long as the rest of the quorum is fast.
  */
 public final class SlowDisk {
-    /** A disk that forces in less is left alone. */
+    /**
+ * A leader whose fsync is faster than this keeps its leadership.
+ */
     private static final Duration BEARABLE = Duration.ofMillis(50);
 
-    /** Another is worth an election when it is so many times as fast, its way included. */
+    /**
+ * A follower must be this many times faster, network round trip included, to justify an election.
+ */
     private static final int FASTER = 4;
 
     private SlowDisk() {}
 
     /**
-     * @param status of the leader
-     * @param forcing what the leader's own disk takes
-     * @param silence after which a node is not counted on
-     */
+ * Returns the fastest ready voter if leadership should move, or else empty.
+ * @param forcing the leader's average fsync time
+ */
     public static Optional<NodeName> successor(Status status, Duration forcing, Duration silence) {
         if (status.role() != Status.Role.LEADER || forcing.compareTo(BEARABLE) < 0) {
             return Optional.empty();

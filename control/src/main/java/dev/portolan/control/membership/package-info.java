@@ -1,6 +1,5 @@
 /**
- * Who may join and leave the control cluster, and who may lead it next: decided from what the
- * leader knows, before anything is written to the log. Pure functions.
+ * Safety checks for adding and removing control nodes and for transferring leadership. They are pure functions of the leader's status and run before anything is written to the log.
  */
 @NullMarked
 package dev.portolan.control.membership;

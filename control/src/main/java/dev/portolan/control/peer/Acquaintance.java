@@ -10,10 +10,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Decides by its certificate whether another node is one that this node speaks with.
- *
- * @param self who this node is
- * @param others the only nodes that are taken; empty for every node of this cluster
+ * The check that authorizes a peer by the identity in its certificate.
+ * @param self this node's identity
+ * @param others the nodes to accept, or empty to accept any node of this cluster
  */
 record Acquaintance(PeerIdentity self, Optional<Set<NodeName>> others) {
     Acquaintance(PeerIdentity self, Set<NodeName> others) {
@@ -24,38 +23,38 @@ record Acquaintance(PeerIdentity self, Optional<Set<NodeName>> others) {
         this(self, Optional.empty());
     }
 
-    /** Whoever is at the other end. */
+    /**
+ * Returns the identity in the peer's certificate, if it has one.
+ */
     static Optional<PeerIdentity> identity(SSLSocket socket) throws SSLPeerUnverifiedException {
         return socket.getSession().getPeerCertificates()[0] instanceof X509Certificate certificate
                 ? PeerIdentity.of(certificate)
                 : Optional.empty();
     }
 
-    /** What is to be said against a node that calls; empty for nothing. */
+    /**
+ * Returns the reason to reject a connecting node, or an empty string to accept it.
+ */
     String againstCaller(Optional<PeerIdentity> caller) {
         return caller.isEmpty()
-                ? "your certificate names no node; it must have portolan://"
-                        + self.cluster()
-                        + "/NODE as its one subject alternative name of that form"
+                ? "your certificate names no node; it must have portolan://" + self.cluster() + "/NODE as its only subject alternative name of that form"
                 : against(caller.get());
     }
 
-    /** What is to be said against who answered where {@code expected} was called. */
+    /**
+ * Returns the reason to reject the node reached at the address of {@code expected}, or an empty string to accept it.
+ */
     String againstAnswerer(Optional<PeerIdentity> answerer, NodeName expected) {
         String objection = againstCaller(answerer);
         if (!objection.isEmpty() || answerer.orElseThrow().node().equals(expected)) {
             return objection;
         }
-        return "node "
-                + expected
-                + " was called, and "
-                + answerer.orElseThrow()
-                + " answered; each node needs its own address among the peers";
+        return "dialed node " + expected + " but reached " + answerer.orElseThrow() + "; each peer needs its own address";
     }
 
     private String against(PeerIdentity other) {
         if (!other.cluster().equals(self.cluster())) {
-            return other + " is of another control cluster; this one is " + self.cluster();
+            return other + " belongs to another control cluster; this one is " + self.cluster();
         }
         if (other.node().equals(self.node())) {
             return "both sides are "

@@ -3,13 +3,13 @@ package dev.portolan.control.peer;
 import java.io.IOException;
 
 /**
- * Where a node has its certificate from. Asked for every connection, so that a renewed one needs no
- * restart; by several threads.
+ * A supplier of this node's TLS credentials. It is called for every connection, so a renewed certificate needs no restart. Implementations must be thread-safe.
  */
 @FunctionalInterface
 public interface CredentialSource {
     /**
-     * @throws IOException naming the file that cannot be used, and why
-     */
+ * Returns the current credentials.
+ * @throws IOException if a file is unusable, with its name and the reason
+ */
     NodeCredentials current() throws IOException;
 }

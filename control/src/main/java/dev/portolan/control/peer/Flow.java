@@ -3,52 +3,60 @@ package dev.portolan.control.peer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much two nodes have read of each other, so that each knows what may still lie in the buffers
- * between them. Each counts what it reads on the newest connection that the other has opened, and
- * says so with every notice. Safe for use by many threads.
- *
- * <p>What was said of a connection before may arrive after it, and then be believed until the next
- * notice comes.
+ * Byte counters that estimate how much data is in the socket buffers towards one peer, so that {@link Outgoing} knows when a write will not block. Each node counts the bytes it reads on the latest inbound connection and piggybacks the count on every one-way message. Thread-safe.
+ * 
+ * <p>A late count from a previous connection can distort the estimate until the next one arrives.
  */
 final class Flow {
-    /** A short frame takes more room in a socket's buffer than its bytes. */
+    /**
+ * A small frame occupies more of a socket buffer than its length.
+ */
     private static final int LEAST = 1_024;
 
     private volatile AtomicLong read = new AtomicLong();
     private volatile long confirmed;
 
-    /** What a frame counts. */
+    /**
+ * Returns the number of bytes that both sides count for a frame.
+ */
     static int weight(FrameHeader header) {
         return Math.max(LEAST, FrameHeader.BYTES + header.length());
     }
 
-    /** The other side has opened a connection; the counter is for who reads it. */
+    /**
+ * Starts counting for a new inbound connection, and returns the counter for its reader thread.
+ */
     AtomicLong accepted() {
         AtomicLong counter = new AtomicLong();
         read = counter;
         return counter;
     }
 
-    /** This side opens a connection, of which nothing has been read. */
+    /**
+ * Starts counting for a new outbound connection.
+ */
     void opened() {
         confirmed = 0;
     }
 
-    /** To be said to the other side. */
+    /**
+ * Returns the count to report to the peer.
+ */
     long read() {
         return read.get();
     }
 
-    /** The other side says what it has read. */
+    /**
+ * Records the count that the peer reported.
+ */
     void confirm(long theirs) {
         confirmed = theirs;
     }
 
     /**
-     * What the other side may not have read yet.
-     *
-     * @param sent over the connection that this side has opened
-     */
+ * Returns the bytes that the peer may not have read yet. An implausible acknowledgement is ignored.
+ * @param sent the total sent on the outbound connection
+ */
     long unread(long sent) {
         long known = confirmed;
         return known < 0 || known > sent ? sent : sent - known;

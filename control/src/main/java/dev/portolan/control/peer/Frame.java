@@ -6,14 +6,20 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** One frame: its header and as many bytes as that says. Compared by identity. */
+/**
+ * One frame of the peer protocol: a header and its payload. Compared by identity.
+ */
 final class Frame {
-    /** Of a failure or a refusal. */
+    /**
+ * The limit on the text of an error frame.
+ */
     static final int LONGEST_REASON = 1_024;
 
     private static final int PIECE = 64 * 1024;
 
-    /** Between two notices that more has arrived, in nanoseconds. */
+    /**
+ * The minimum time between progress callbacks while a payload is being read.
+ */
     private static final long NOTICE = 50_000_000;
 
     private final FrameHeader header;
@@ -28,7 +34,9 @@ final class Frame {
         return new Frame(new FrameHeader(type, kind, payload.length, id), payload);
     }
 
-    /** A failure or a refusal, in as many words as fit. */
+    /**
+ * Creates an error frame, truncating the reason to fit.
+ */
     static Frame because(FrameType type, int kind, long id, String reason) {
         int characters = Math.min(reason.length(), LONGEST_REASON / 4);
         return of(type, kind, id, reason.substring(0, characters).getBytes(StandardCharsets.UTF_8));
@@ -56,14 +64,15 @@ final class Frame {
     }
 
     /**
-     * @param arriving called now and then while the bytes take long to arrive
-     */
+ * Reads a payload.
+ * @param arriving called periodically while a slow read makes progress
+ */
     static byte[] payload(DataInputStream in, int length, Runnable arriving) throws IOException {
         byte[] payload = new byte[Math.min(length, PIECE)];
         in.readFully(payload);
         long noticed = System.nanoTime();
         for (int read = payload.length; read < length; ) {
-            // Not more memory than has been filled: the length is the sender's word.
+            // Grow the buffer as data arrives, because the declared length is untrusted.
             payload = Arrays.copyOf(payload, (int) Math.min(length, 2L * payload.length));
             while (read < payload.length) {
                 int piece = Math.min(PIECE, payload.length - read);
@@ -81,7 +90,7 @@ final class Frame {
 
     static String reason(DataInputStream in, int length) throws IOException {
         if (length > LONGEST_REASON) {
-            throw new MalformedException("a reason of " + length + " bytes");
+            throw new MalformedException("error text of " + length + " bytes is too long");
         }
         return new String(payload(in, length), StandardCharsets.UTF_8);
     }

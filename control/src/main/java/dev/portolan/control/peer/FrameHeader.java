@@ -5,19 +5,18 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * The first sixteen bytes of every frame, big-endian: version, type, kind of message, a zero, the
- * length of the payload (4 bytes), a number (8 bytes).
- *
- * @param kind of message; 0 in a refusal
- * @param length of the payload, at most {@link #LARGEST_PAYLOAD}
- * @param id of the request, which its reply repeats; in a notice, what its sender has read of the
- *     other side, as {@link Flow} counts
+ * The 16-byte header of a frame, big-endian: version, frame type, message kind and a reserved zero (1 byte each), payload length (4) and ID (8).
+ * @param kind the {@link MessageKind} code, or 0 in a protocol error
+ * @param length the payload length, at most {@link #LARGEST_PAYLOAD}
+ * @param id the request ID, which the reply repeats; in a one-way message, the sender's received byte count for {@link Flow}
  */
 record FrameHeader(FrameType type, int kind, int length, long id) {
     static final int BYTES = 16;
     static final int LARGEST_PAYLOAD = 4 * 1024 * 1024;
 
-    /** Raised with every change that an older node would misread. */
+    /**
+ * The protocol version. Increment it for any change that an older node would misread.
+ */
     static final int VERSION = 2;
 
     void write(DataOutput out) throws IOException {
@@ -30,8 +29,9 @@ record FrameHeader(FrameType type, int kind, int length, long id) {
     }
 
     /**
-     * @throws MalformedException when these are not the first bytes of a frame of this version
-     */
+ * Reads a header.
+ * @throws MalformedException if it is invalid or has another protocol version
+ */
     static FrameHeader read(DataInput in) throws IOException {
         int version = in.readUnsignedByte();
         if (version != VERSION) {
@@ -41,21 +41,17 @@ record FrameHeader(FrameType type, int kind, int length, long id) {
         int code = in.readUnsignedByte();
         FrameType type = FrameType.of(code);
         if (type == null) {
-            throw new MalformedException("a frame of the unknown type " + code);
+            throw new MalformedException("a frame of unknown type " + code);
         }
         int kind = in.readUnsignedByte();
         int zero = in.readUnsignedByte();
         if (zero != 0) {
-            throw new MalformedException("a frame with " + zero + " where a zero belongs");
+            throw new MalformedException("a frame with " + zero + " in the reserved byte; expected 0");
         }
         int length = in.readInt();
         if (length < 0 || length > LARGEST_PAYLOAD) {
             throw new MalformedException(
-                    "a frame of "
-                            + Integer.toUnsignedString(length)
-                            + " bytes; at most "
-                            + LARGEST_PAYLOAD
-                            + " are taken");
+                    "a frame of " + Integer.toUnsignedString(length) + " bytes; the limit is " + LARGEST_PAYLOAD);
         }
         return new FrameHeader(type, kind, length, in.readLong());
     }

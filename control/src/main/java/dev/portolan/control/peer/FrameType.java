@@ -2,17 +2,23 @@ package dev.portolan.control.peer;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a frame is. */
+/**
+ * The frame types of the peer protocol, with their wire codes.
+ */
 enum FrameType {
     REQUEST(1),
     REPLY(2),
-    /** The request was understood and could not be answered; the payload says why. */
+    /**
+ * The request was valid but its handler failed. The payload holds the reason.
+ */
     FAILURE(3),
     /**
-     * The sender has met something that it does not understand, and closes; the payload says what.
-     */
+ * The sender received a malformed frame and is closing the connection. The payload holds the reason.
+ */
     REFUSAL(4),
-    /** A message that nobody answers. */
+    /**
+ * A message that has no reply.
+ */
     NOTICE(5);
 
     private final int code;

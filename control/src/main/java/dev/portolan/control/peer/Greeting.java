@@ -8,10 +8,9 @@ import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLSocket;
 
 /**
- * The first bytes of a connection, in both directions: what this is, its version, and what this
- * side has against the other one, in words; nothing, when it is welcome. Whoever was called speaks
- * first: a caller whose certificate was refused learns it when it reads, and might not when it
- * writes.
+ * The exchange that follows the TLS handshake. Each side sends a magic number, its protocol version and a rejection reason, which is empty if it accepts the peer.
+ * 
+ * <p>The server sends first, because a client whose certificate was rejected reliably sees the TLS alert on a read but not on a write.
  */
 final class Greeting {
     private static final int MAGIC = 0x504f5254;
@@ -19,17 +18,18 @@ final class Greeting {
     private Greeting() {}
 
     /**
-     * At the end that was called.
-     *
-     * @param objection empty when there is none
-     * @throws IOException when either side has one
-     */
+ * Runs the server side.
+ * @param objection the reason to reject the peer, or an empty string
+ * @throws IOException if either side rejects the other
+ */
     static void answer(SSLSocket socket, String objection) throws IOException {
         send(socket, objection);
         expectWelcome(socket);
     }
 
-    /** At the calling end, as {@link #answer}. */
+    /**
+ * Runs the client side, with the same contract as {@link #answer}.
+ */
     static void call(SSLSocket socket, String objection) throws IOException {
         expectWelcome(socket);
         send(socket, objection);
@@ -57,15 +57,11 @@ final class Greeting {
         int version = in.readUnsignedByte();
         if (version != FrameHeader.VERSION) {
             throw new IOException(
-                    socket.getRemoteSocketAddress()
-                            + " speaks version "
-                            + version
-                            + " of the messages between nodes, this node version "
-                            + FrameHeader.VERSION);
+                    socket.getRemoteSocketAddress() + " uses peer protocol version " + version + "; this node uses version " + FrameHeader.VERSION);
         }
         String theirs = Frame.reason(in, in.readUnsignedShort());
         if (!theirs.isEmpty()) {
-            throw new IOException("refused by the other side: " + theirs);
+            throw new IOException("rejected by the peer: " + theirs);
         }
     }
 }

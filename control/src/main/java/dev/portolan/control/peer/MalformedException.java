@@ -1,6 +1,8 @@
 package dev.portolan.control.peer;
 
-/** Bytes from another node that do not mean what they should; says what is wrong with them. */
+/**
+ * Thrown when bytes from a peer or a file cannot be decoded.
+ */
 public final class MalformedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -10,12 +10,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * What a node shows the others, and what it believes of them.
- *
- * @param chain the node's certificate, see {@link PeerIdentity}, and those between it and its
- *     authority
- * @param key a secret
- * @param authorities whose certificates are believed
+ * A control node's credentials for mutual TLS.
+ * @param chain the node's certificate (see {@link PeerIdentity}), followed by any intermediates
+ * @param key the certificate's private key
+ * @param authorities the trusted certificate authorities
  */
 public record NodeCredentials(
         List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities) {
@@ -24,7 +22,7 @@ public record NodeCredentials(
         authorities = List.copyOf(authorities);
         if (chain.isEmpty() || authorities.isEmpty()) {
             throw new IllegalArgumentException(
-                    "a node needs its own certificate and that of an authority");
+                    "a node needs its own certificate and a CA certificate");
         }
     }
 
@@ -38,7 +36,7 @@ public record NodeCredentials(
         return new NodeCredentials(
                 Pem.certificates("the certificate", chain),
                 Pem.privateKey("the key", key),
-                Pem.certificates("the authority", authorities));
+                Pem.certificates("the CA certificate", authorities));
     }
 
     /**
@@ -63,7 +61,9 @@ public record NodeCredentials(
         return chain.getFirst();
     }
 
-    /** Names the certificate alone, so that the key never gets into a log. */
+    /**
+ * Omits the private key, so that it cannot leak into a log.
+ */
     @Override
     public String toString() {
         return "NodeCredentials["

@@ -10,8 +10,7 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * Shows the one certificate that a node has, to whoever asks. The JDK's own would show none where
- * the other side names another authority, and nobody would learn why.
+ * A key manager that always presents the node's certificate. The JDK's default presents none if the peer lists a different certificate authority, which hides the real cause of the failed handshake.
  */
 final class OneKey extends X509ExtendedKeyManager {
     private static final String ALIAS = "node";
@@ -59,7 +58,9 @@ final class OneKey extends X509ExtendedKeyManager {
         return credentials.key();
     }
 
-    /** TLS 1.3 asks by the name of the key's algorithm. */
+    /**
+ * In TLS 1.3 the requested key type is the name of the key's algorithm.
+ */
     private boolean fits(String keyType) {
         return keyType.equals(credentials.key().getAlgorithm());
     }

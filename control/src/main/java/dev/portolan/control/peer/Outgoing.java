@@ -14,49 +14,49 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The frames that go out over one connection, in the order in which each thread sends them. They
- * wait in a bounded queue for the writer's thread, which sends as many as wait with one flush. A
- * short one is written by who sends it, which saves the way through another thread, while nothing
- * waits and the other side has read nearly everything: it then fits into the buffers below, so that
- * its sender is not held up.
+ * The sending half of a connection. Frames wait in a bounded queue, and a writer thread sends them in batches with one flush each. The frames of each sending thread stay in order.
+ * 
+ * <p>To save a thread handoff, the caller writes a small frame inline if nothing is queued and the peer has read nearly everything. The frame then fits in the socket buffer, so the write does not block.
  */
 final class Outgoing {
-    /** Frames that may wait. */
     static final int QUEUE = 4_096;
 
     private static final int BATCH = 256;
     private static final int BUFFER = 64 * 1024;
 
-    /** The payload of a frame that its sender may write. */
     private static final int SHORT = 1_024;
 
-    /** What fits into the smallest buffers, as {@link Flow} counts. */
+    /**
+ * The limit for inline writes, as counted by {@link Flow}. This much fits in the smallest socket buffers.
+ */
     private static final int UNREAD = 16 * 1_024;
 
     private final @Nullable Flow flow;
     private final BlockingQueue<Frame> queue = new ArrayBlockingQueue<>(QUEUE);
 
-    /** Frames that wait in the queue, or that the writer's thread has taken and not written. */
+    /**
+ * Counts the frames that are queued, or dequeued but not yet written.
+ */
     private final AtomicInteger waiting = new AtomicInteger();
 
     private final ReentrantLock writing = new ReentrantLock();
-    // guarded by writing; null before the connection is open
+    // guarded by writeLock; null until the connection is open
     private @Nullable DataOutputStream out;
     private long sent;
 
     /**
-     * @param flow of what goes out here; null where nobody knows, and every frame is queued
-     */
+ * Creates a sender.
+ * @param flow the connection's byte counters, or null to queue every frame
+ */
     Outgoing(@Nullable Flow flow) {
         this.flow = flow;
     }
 
     /**
-     * Sends a frame; does not block.
-     *
-     * @return false when too many wait
-     * @throws IOException when the connection is broken
-     */
+ * Sends a frame without blocking.
+ * @return false if the queue is full
+ * @throws IOException if the connection is broken
+ */
     boolean send(Frame frame) throws IOException {
         if (flow != null
                 && frame.payload().length <= SHORT
@@ -74,7 +74,9 @@ final class Outgoing {
         return enqueue(frame);
     }
 
-    /** Leaves a frame to the writer's thread; false when too many wait. */
+    /**
+ * Queues a frame for the writer thread. Returns false if the queue is full.
+ */
     boolean enqueue(Frame frame) {
         waiting.incrementAndGet();
         if (queue.offer(frame)) {
@@ -84,7 +86,9 @@ final class Outgoing {
         return false;
     }
 
-    /** Writes what waits, on the writer's thread, until a refusal has been sent. */
+    /**
+ * Runs the writer thread's loop. Returns after sending a protocol error.
+ */
     void write(OutputStream stream) throws IOException, InterruptedException {
         DataOutputStream open = new DataOutputStream(new BufferedOutputStream(stream, BUFFER));
         List<Frame> batch = new ArrayList<>();
@@ -97,7 +101,7 @@ final class Outgoing {
                 writing.unlock();
             }
             if (batch.stream().anyMatch(frame -> frame.type() == FrameType.REFUSAL)) {
-                return; // and what waits still counts, so that nobody writes any more
+                return; // pendingFrames stays above zero, which prevents inline writes
             }
             waiting.addAndGet(-batch.size());
             batch.clear();

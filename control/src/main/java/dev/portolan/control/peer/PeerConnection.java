@@ -17,28 +17,28 @@ import java.util.function.Function;
 import javax.net.ssl.SSLSocket;
 
 /**
- * One connection: frames go out as {@link Outgoing} has it, and are read by a thread. Ends for good
- * at the first error; whoever waits for a reply then gets that error. What is not understood is
- * refused in words before the end.
+ * One connection to a peer, with a reader thread and a writer thread (see {@link Outgoing}). The first error closes it permanently and fails all pending calls. After a malformed frame, the reason is sent to the peer before closing.
  */
 final class PeerConnection {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final int BUFFER = 64 * 1024;
 
-    /** How long the other side may take to read a refusal. */
+    /**
+ * The time the peer gets to read a protocol error before the socket closes.
+ */
     private static final int LINGER_MILLIS = 500;
 
     private static final int LINGER_BYTES = 1024 * 1024;
 
     /**
-     * An open connection.
-     *
-     * @param socket below; closing it ends every wait at once, while TLS would first say goodbye to
-     *     a side that perhaps reads nothing any more
-     */
+ * The two layers of an open connection.
+ * @param socket the TCP socket. Closing it unblocks all I/O immediately, whereas closing the TLS socket first writes close_notify to a peer that may have stopped reading
+ */
     record Link(Socket socket, SSLSocket secured) {}
 
-    /** Opens the connection, on its own thread. */
+    /**
+ * Establishes the connection. Runs on the writer thread.
+ */
     interface Opener {
         Link open() throws IOException;
     }
@@ -49,14 +49,18 @@ final class PeerConnection {
     private final Flow flow;
     private final Outgoing outgoing;
 
-    /** What was read of the other side; nobody asks where this side has opened the connection. */
+    /**
+ * The byte count for flow control. Only the count of an inbound connection is reported.
+ */
     private final AtomicLong read;
 
     private final PendingCalls pending = new PendingCalls();
     // guarded by this
     private boolean opening;
 
-    /** Why there is no socket; written before {@link #closed}. */
+    /**
+ * The reason why connecting failed. Written before {@link #closed}.
+ */
     private volatile String unopened = "the connection was closed before it was open";
 
     private volatile boolean closed;
@@ -74,17 +78,16 @@ final class PeerConnection {
     }
 
     /**
-     * A connection that this side opens.
-     *
-     * @param node the other side
-     * @param flow between the two nodes
-     */
+ * Creates a connection that this node dials.
+ */
     static PeerConnection to(NodeName node, Routes routes, Flow flow) {
         flow.opened();
         return new PeerConnection(node, routes, flow, new Outgoing(flow), new AtomicLong());
     }
 
-    /** A connection that the other side has opened. */
+    /**
+ * Creates a connection that this node has accepted.
+ */
     static PeerConnection from(NodeName node, Routes routes, Flow flow) {
         return new PeerConnection(node, routes, flow, new Outgoing(null), flow.accepted());
     }
@@ -96,7 +99,9 @@ final class PeerConnection {
         }
     }
 
-    /** The other side. */
+    /**
+ * Returns the peer's name.
+ */
     NodeName node() {
         return node;
     }
@@ -109,19 +114,13 @@ final class PeerConnection {
         if (payload.length > kind.largestRequest()) {
             return CompletableFuture.failedFuture(
                     new PeerTransport.NotSentException(
-                            "a "
-                                    + kind.name()
-                                    + " request of "
-                                    + payload.length
-                                    + " bytes; at most "
-                                    + kind.largestRequest()
-                                    + " are taken"));
+                            kind.name() + " request of " + payload.length + " bytes exceeds the limit of " + kind.largestRequest()));
         }
         PendingCalls.Call<T> call = pending.begin(kind, decoder);
         if (!closed && !send(Frame.of(FrameType.REQUEST, kind.code(), call.id(), payload))) {
             call.fail(
                     new PeerTransport.NotSentException(
-                            "more than " + Outgoing.QUEUE + " messages wait for " + peer));
+                            "more than " + Outgoing.QUEUE + " messages are queued for " + peer));
         }
         if (closed) {
             call.fail(ended());
@@ -129,14 +128,18 @@ final class PeerConnection {
         return call.reply();
     }
 
-    /** Sends a notice, or drops it when too many wait: it may be lost in any case. */
+    /**
+ * Sends a one-way message, or drops it if the queue is full.
+ */
     void tell(MessageKind kind, byte[] payload) {
         if (!closed && !send(Frame.of(FrameType.NOTICE, kind.code(), flow.read(), payload))) {
             LOG.debug("peer={} dropped={}", peer, kind.name());
         }
     }
 
-    /** False when too many frames wait; a broken connection is closed, and has lost this one. */
+    /**
+ * Returns false if the queue is full. A write error closes the connection and loses the frame, but returns true.
+ */
     private boolean send(Frame frame) {
         try {
             return outgoing.send(frame);
@@ -202,7 +205,8 @@ final class PeerConnection {
                     read.addAndGet(Flow.weight(header));
                 } catch (MalformedException e) {
                     refuse(e.getMessage());
-                    // What has already been sent would otherwise cut the refusal off.
+                    // Drain the input. Closing with unread data resets the connection and could
+                    // discard the error frame.
                     open.setSoTimeout(LINGER_MILLIS);
                     in.skipNBytes(LINGER_BYTES);
                 }
@@ -240,7 +244,7 @@ final class PeerConnection {
                 MessageKind kind = call.kind();
                 if (header.kind() != kind.code()) {
                     throw new MalformedException(
-                            "a reply of kind " + header.kind() + " to a request of " + kind.code());
+                            "received a reply of kind " + header.kind() + " to a request of kind " + kind.code());
                 }
                 Routes.bound(header, kind.name() + " reply", kind.largestReply());
                 call.answer(payload(in, header));
@@ -251,17 +255,13 @@ final class PeerConnection {
                 if (call != null) {
                     call.fail(
                             new IOException(
-                                    peer
-                                            + " could not answer a "
-                                            + call.kind().name()
-                                            + " request: "
-                                            + reason));
+                                    peer + " failed to handle the " + call.kind().name() + " request: " + reason));
                 }
             }
             case REFUSAL -> {
                 String reason = Frame.reason(in, header.length());
                 LOG.warn("peer={} refusedUs=\"{}\"", peer, reason);
-                pending.failAll(new IOException(peer + " refused what this node sent: " + reason));
+                pending.failAll(new IOException(peer + " refused a frame from this node: " + reason));
                 throw new IOException("refused: " + reason);
             }
         }
@@ -295,14 +295,16 @@ final class PeerConnection {
                                                     error.toString());
                             if (!send(frame)) {
                                 LOG.warn(
-                                        "peer={} closed cause=\"it does not read its replies\"",
+                                        "peer={} closed cause=\"the peer is not reading its replies\"",
                                         peer);
                                 close();
                             }
                         });
     }
 
-    /** What those are told who wait for a reply that will not come. */
+    /**
+ * Returns the error for calls that will get no reply.
+ */
     private Exception ended() {
         return socket == null
                 ? new PeerTransport.NotSentException(unopened)

@@ -12,9 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Who a node is, as its certificate says: in exactly one subject alternative name of the form
- * {@code portolan://CLUSTER/NODE} (a URI, RFC 5280 section 4.2.1.6).
- *
+ * A control node's identity. Its certificate carries it as exactly one URI subject alternative name of the form {@code portolan://CLUSTER/NODE} (RFC 5280 section 4.2.1.6).
  * @param cluster the control cluster's name
  */
 public record PeerIdentity(String cluster, NodeName node) {
@@ -32,12 +30,16 @@ public record PeerIdentity(String cluster, NodeName node) {
         }
     }
 
-    /** What the certificate of this node must hold. */
+    /**
+ * Returns the subject alternative name that this node's certificate must have.
+ */
     public URI uri() {
         return URI.create("portolan://" + cluster + "/" + node);
     }
 
-    /** The node that a certificate is for; empty when it names none, or more than one. */
+    /**
+ * Returns the identity in a certificate, or empty if it has none or more than one.
+ */
     static Optional<PeerIdentity> of(X509Certificate certificate) {
         List<PeerIdentity> named =
                 alternativeNames(certificate).stream()

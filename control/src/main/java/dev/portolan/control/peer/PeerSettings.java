@@ -8,14 +8,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What must hold of a node's settings before it can speak with the others. */
+/**
+ * Validation of a node's peer list and credentials.
+ */
 public final class PeerSettings {
     private PeerSettings() {}
 
     /**
-     * @param speaks whether there are others, or will be
-     * @throws IllegalArgumentException with what is wrong
-     */
+ * Checks that peer names are unique and include this node, and that credentials are present if needed.
+ * @param speaks true if the node has peers or is joining a cluster
+ * @throws IllegalArgumentException if a check fails
+ */
     public static void check(
             NodeName self,
             List<NodeAddress> peers,
@@ -24,7 +27,7 @@ public final class PeerSettings {
         Set<NodeName> names = new HashSet<>();
         for (NodeAddress peer : peers) {
             if (!names.add(peer.node())) {
-                throw new IllegalArgumentException("two peers are called " + peer.node());
+                throw new IllegalArgumentException("duplicate peer name " + peer.node());
             }
         }
         if (!names.contains(self)) {
@@ -32,9 +35,7 @@ public final class PeerSettings {
         }
         if (speaks && credentials.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the nodes of a control cluster speak mutual TLS: give node "
-                            + self
-                            + " its certificate");
+                    "control nodes use mutual TLS: configure a certificate for node " + self);
         }
     }
 }

@@ -18,9 +18,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * TLS 1.3 (RFC 8446) in which both sides show a certificate of an authority that the other
- * believes. Who they may be is decided afterwards, see {@link Greeting}, so that a refusal can say
- * more than an alert.
+ * Mutual TLS 1.3 (RFC 8446) between control nodes. This class verifies only the peer's certificate chain. The identity is checked afterwards in {@link Greeting}, so that a rejection can carry more detail than a TLS alert.
  */
 final class PeerTls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
@@ -36,19 +34,16 @@ final class PeerTls {
     }
 
     /**
-     * @throws IllegalStateException when this node's own certificate would be refused by the others
-     * @throws IOException when it cannot be read
-     */
+ * Checks this node's certificate as a peer would.
+ * @throws IllegalStateException if peers would reject it
+ * @throws IOException if it cannot be read
+ */
     void checkOwn() throws IOException {
         NodeCredentials credentials = source.current();
         Optional<PeerIdentity> named = PeerIdentity.of(credentials.own());
         if (!named.equals(Optional.of(self))) {
             throw new IllegalStateException(
-                    "the certificate of this node is for "
-                            + named.map(PeerIdentity::toString).orElse("no node")
-                            + "; it must have "
-                            + self
-                            + " as its one subject alternative name of that form");
+                    "the certificate of this node is for " + named.map(PeerIdentity::toString).orElse("no node") + "; it must have " + self + " as its only subject alternative name of that form");
         }
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
         try {
@@ -66,10 +61,9 @@ final class PeerTls {
     }
 
     /**
-     * The calling end of a connection, after the handshake.
-     *
-     * @throws IOException saying what would be right
-     */
+ * Runs the client handshake on a connected socket.
+ * @throws IOException if it fails, with the cause and the remedy
+ */
     SSLSocket call(Socket socket, NodeAddress peer) throws IOException {
         NodeCredentials credentials = source.current();
         SSLSocket secured =
@@ -82,9 +76,8 @@ final class PeerTls {
     }
 
     /**
-     * The other end, as {@link #call}. The socket below stays open when this fails, so that the
-     * caller can still be heard out, without which it would not hear why.
-     */
+ * Runs the server handshake. On failure the TCP socket stays open, so that the caller can drain it and the client receives the alert.
+ */
     SSLSocket answer(Socket socket) throws IOException {
         NodeCredentials credentials = source.current();
         SSLSocket secured =
@@ -95,7 +88,9 @@ final class PeerTls {
         return shaken(secured, credentials);
     }
 
-    /** What to say of a connection that failed in TLS. */
+    /**
+ * Wraps a TLS error in an exception with an actionable message.
+ */
     IOException explained(SSLException error) throws IOException {
         return new IOException(TlsFailure.inWords(error, source.current()), error);
     }

@@ -32,9 +32,9 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Requests and replies between the nodes of one control cluster over mutual TLS: one connection in
- * each direction, opened when it is needed. Requests of one connection are handed over in the order
- * in which they were sent. There is no way to speak in plain text; a node alone speaks with nobody.
+ * The RPC transport between the nodes of a control cluster. Each pair of nodes has one connection per direction, opened on demand. Requests on a connection reach their handlers in order.
+ * 
+ * <p>Mutual TLS is mandatory: there is no plaintext mode. Thread-safe.
  */
 public final class PeerTransport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
@@ -42,13 +42,19 @@ public final class PeerTransport implements AutoCloseable {
     private static final Duration HANDSHAKE_DEADLINE = Duration.ofSeconds(10);
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(250);
 
-    /** How long a caller that is turned away may go on. */
+    /**
+ * The time for which a rejected client's input is drained before closing.
+ */
     private static final Duration HEARING_OUT = Duration.ofMillis(500);
 
-    /** Callers whose certificate has not been seen yet; more are turned away. */
+    /**
+ * The limit on unauthenticated inbound connections. Further ones are closed immediately.
+ */
     private static final int STRANGERS = 64;
 
-    /** Replaced as a whole. */
+    /**
+ * An immutable map, replaced on each update.
+ */
     private volatile Map<NodeName, NodeAddress> peers;
 
     private final Routes routes = new Routes();
@@ -64,7 +70,9 @@ public final class PeerTransport implements AutoCloseable {
     private final @Nullable Listening listening;
     private volatile boolean closed;
 
-    /** What a node has that is not alone. */
+    /**
+ * The listening socket and TLS setup. A standalone node has none.
+ */
     private record Listening(ServerSocket listener, PeerTls tls, Acquaintance acquaintance) {}
 
     private PeerTransport(Map<NodeName, NodeAddress> peers, @Nullable Listening listening) {
@@ -72,19 +80,19 @@ public final class PeerTransport implements AutoCloseable {
         this.listening = listening;
     }
 
-    /** For a node without others: listens nowhere, and every call fails. */
+    /**
+ * Returns a transport for a single node. It opens no port, and every call fails.
+ */
     public static PeerTransport alone() {
         return new PeerTransport(Map.of(), null);
     }
 
     /**
-     * Listens from now on, and speaks with these nodes only.
-     *
-     * @param self among {@code peers}; its certificate must say so
-     * @throws IllegalStateException when the node's own certificate is not one that the others
-     *     would accept
-     * @throws IOException when the port is taken or the certificate cannot be read
-     */
+ * Binds the port and returns a transport that accepts only the given peers.
+ * @param self this node, which must be in {@code peers} and match its certificate
+ * @throws IllegalStateException if peers would reject this node's certificate
+ * @throws IOException if the port is in use or the certificate cannot be read
+ */
     public static PeerTransport among(
             Map<NodeName, NodeAddress> peers, PeerIdentity self, CredentialSource credentials)
             throws IOException {
@@ -92,10 +100,8 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * As {@link #among}, but takes calls from every node whose certificate is of this cluster:
-     * whether it still belongs to it, or does already, is for those who hear it. {@link #meet} says
-     * where the nodes are that are called.
-     */
+ * Like {@link #among}, but accepts any node with a certificate for this cluster. The handlers must decide whether the sender is a current member. Use {@link #meet} to change the addresses to dial.
+ */
     public static PeerTransport within(
             Map<NodeName, NodeAddress> peers, PeerIdentity self, CredentialSource credentials)
             throws IOException {
@@ -117,12 +123,16 @@ public final class PeerTransport implements AutoCloseable {
         return new PeerTransport(peers, new Listening(listen(own), tls, acquaintance));
     }
 
-    /** The nodes that can be called, this one perhaps among them. */
+    /**
+ * Returns the nodes with a known address, which may include this node.
+ */
     public Set<NodeName> nodes() {
         return peers.keySet();
     }
 
-    /** From now on these are the nodes that can be called, and where they are. */
+    /**
+ * Replaces the peer addresses, and closes outbound connections to nodes that moved or were removed.
+ */
     public void meet(Collection<NodeAddress> nodes) {
         Map<NodeName, NodeAddress> before = peers;
         Map<NodeName, NodeAddress> now =
@@ -150,52 +160,47 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Has requests of one kind answered.
-     *
-     * @param handler called by the thread that reads the connection, so it must not block for long;
-     *     its answer may come later; throws {@link MalformedException} for bytes that are no such
-     *     request, which ends the connection
-     */
+ * Registers the handler for one kind of request.
+ * @param handler runs on the connection's reader thread, so it must return its future quickly. It throws {@link MalformedException} for an invalid request, which closes the connection
+ */
     public void handle(MessageKind kind, Function<byte[], CompletableFuture<byte[]>> handler) {
         routes.add(kind, (caller, request) -> handler.apply(request));
     }
 
-    /** As above, for a handler that wants to know who asks. */
+    /**
+ * Registers a request handler that also receives the sender's name.
+ */
     public void handle(
             MessageKind kind, BiFunction<NodeName, byte[], CompletableFuture<byte[]>> handler) {
         routes.add(kind, handler);
     }
 
     /**
-     * Has notices of one kind heard.
-     *
-     * @param listener called by the thread that reads the connection, so it must not block; throws
-     *     {@link MalformedException} for bytes that are no such notice, which ends the connection
-     */
+ * Registers the listener for one kind of one-way message.
+ * @param listener runs on the connection's reader thread and must not block. It throws {@link MalformedException} for an invalid message, which closes the connection
+ */
     public void hear(MessageKind kind, BiConsumer<NodeName, byte[]> listener) {
         routes.listen(kind, listener);
     }
 
     /**
-     * Has it noticed that a message takes long to arrive: about every 50 ms until it is here.
-     *
-     * @param listener called by the thread that reads the connection, so it must not block
-     */
+ * Sets a listener that is called about every 50 ms while a large message is arriving.
+ * @param listener runs on the connection's reader thread and must not block
+ */
     public void whileArriving(Consumer<NodeName> listener) {
         routes.whileArriving(listener);
     }
 
     /**
-     * Sends a message that has no answer. It may be lost; those that arrive over one connection do
-     * so in order. Does not block.
-     */
+ * Sends a message without blocking or expecting a reply. Messages may be lost, but stay in order within a connection.
+ */
     public void tell(NodeName peer, MessageKind kind, byte[] payload) {
         NodeAddress address = peers.get(peer);
         Listening here = listening;
         if (address != null && here != null) {
             connection(address, here).tell(kind, payload);
         } else {
-            // Who has called, and is not one of those that are called, is told on its own line.
+            // The peer's address is unknown, so use the connection that it opened, if any.
             incoming.stream()
                     .filter(connection -> connection.node().equals(peer) && !connection.isClosed())
                     .findFirst()
@@ -203,7 +208,9 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** Takes requests from now on; every handler must be in place. */
+    /**
+ * Starts accepting connections. Register all handlers first.
+ */
     public void start() {
         Listening here = listening;
         if (here != null) {
@@ -212,12 +219,10 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Sends a request.
-     *
-     * @param decoder of the reply; throws {@link MalformedException} for bytes that are none, which
-     *     ends the connection
-     * @return fails with {@link NotSentException} when the peer surely has not seen it
-     */
+ * Sends a request.
+ * @param decoder decodes the reply. It throws {@link MalformedException} for an invalid one, which closes the connection
+ * @return the reply; fails with {@link NotSentException} if the peer definitely did not receive the request
+ */
     public <T> CompletableFuture<T> call(
             NodeName peer,
             MessageKind kind,
@@ -243,7 +248,7 @@ public final class PeerTransport implements AutoCloseable {
                 here.listener().close();
             }
         } catch (IOException e) {
-            LOG.warn("peers=closing cause=\"the listener\"", e);
+            LOG.warn("peers=closing cause=\"cannot close the listener\"", e);
         }
         outgoing.values().forEach(PeerConnection::close);
         incoming.forEach(PeerConnection::close);
@@ -357,9 +362,8 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /**
-     * Closes a connection after what was said last has had time to arrive: a socket that is closed
-     * with bytes unread takes back what it has sent.
-     */
+ * Drains a rejected connection before closing it. Closing with unread input sends a TCP reset, which could discard the rejection message.
+ */
     private static void turnAway(Socket socket) {
         try (socket) {
             if (socket.isClosed()) {
@@ -377,7 +381,9 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** The peer has surely not seen the request. */
+    /**
+ * Signals that a request never reached the peer, so it is safe to retry.
+ */
     public static final class NotSentException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -8,20 +8,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** The requests of one connection that have no reply yet. */
+/**
+ * The in-flight requests of one connection, by request ID. Thread-safe.
+ */
 final class PendingCalls {
     private final Map<Long, Call<?>> calls = new ConcurrentHashMap<>();
     private final AtomicLong ids = new AtomicLong();
 
     /**
-     * @param decoder of the reply's bytes
-     */
+ * A request that awaits its reply.
+ * @param decoder decodes the reply's payload
+ */
     record Call<T>(
             long id, MessageKind kind, Function<byte[], T> decoder, CompletableFuture<T> reply) {
         /**
-         * @throws MalformedException when the bytes are no such reply; whoever waits is told as
-         *     well
-         */
+ * Decodes the reply and completes the call.
+ * @throws MalformedException if the reply is invalid, which also fails the call
+ */
         void answer(byte[] payload) {
             try {
                 reply.complete(decoder.apply(payload));
@@ -36,7 +39,9 @@ final class PendingCalls {
         }
     }
 
-    /** A new request; forgotten once its reply is complete in whatever way. */
+    /**
+ * Registers a new call. It is removed when its future completes, normally or not.
+ */
     <T> Call<T> begin(MessageKind kind, Function<byte[], T> decoder) {
         Call<T> call = new Call<>(ids.incrementAndGet(), kind, decoder, new CompletableFuture<>());
         calls.put(call.id(), call);
@@ -44,7 +49,9 @@ final class PendingCalls {
         return call;
     }
 
-    /** Null when nobody waits for it any more. */
+    /**
+ * Returns the call, or null if it has already completed or timed out.
+ */
     @Nullable Call<?> find(long id) {
         return calls.get(id);
     }

@@ -9,7 +9,9 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** Who answers which kind of request, and who hears which kind of notice. */
+/**
+ * The registry of request handlers and one-way listeners, by message kind. Thread-safe.
+ */
 final class Routes {
     private final Map<Integer, Route> byCode = new ConcurrentHashMap<>();
     private final Map<Integer, Ear> ears = new ConcurrentHashMap<>();
@@ -17,14 +19,14 @@ final class Routes {
     private volatile Consumer<NodeName> patience = sender -> {};
 
     /**
-     * @param handler throws {@link MalformedException} for bytes that are no such request
-     */
+ * A handler, which throws {@link MalformedException} for an invalid request.
+ */
     record Route(
             MessageKind kind, BiFunction<NodeName, byte[], CompletableFuture<byte[]>> handler) {}
 
     /**
-     * @param listener throws {@link MalformedException} for bytes that are no such notice
-     */
+ * A listener, which throws {@link MalformedException} for an invalid message.
+ */
     record Ear(MessageKind kind, BiConsumer<NodeName, byte[]> listener) {}
 
     void add(MessageKind kind, BiFunction<NodeName, byte[], CompletableFuture<byte[]>> handler) {
@@ -35,7 +37,7 @@ final class Routes {
 
     void listen(MessageKind kind, BiConsumer<NodeName, byte[]> listener) {
         if (ears.put(kind.code(), new Ear(kind, listener)) != null) {
-            throw new IllegalStateException("two listeners for notices of kind " + kind.code());
+            throw new IllegalStateException("two listeners for one-way messages of kind " + kind.code());
         }
     }
 
@@ -43,42 +45,46 @@ final class Routes {
         patience = listener;
     }
 
-    /** Part of a long message has arrived. */
+    /**
+ * Reports that part of a large message has arrived.
+ */
     void arriving(NodeName sender) {
         patience.accept(sender);
     }
 
     /**
-     * @throws MalformedException when nobody listens, or the notice is too large
-     */
+ * Returns the route for a one-way message.
+ * @throws MalformedException if its kind is unknown or it is too large
+ */
     Ear earFor(FrameHeader notice) {
         Ear ear = ears.get(notice.kind());
         if (ear == null) {
-            throw new MalformedException("a notice of the unknown kind " + notice.kind());
+            throw new MalformedException("unknown one-way message kind " + notice.kind());
         }
         bound(notice, ear.kind().name() + " notice", ear.kind().largestRequest());
         return ear;
     }
 
     /**
-     * @throws MalformedException when nobody does, or the request is too large
-     */
+ * Returns the route for a request.
+ * @throws MalformedException if its kind is unknown or it is too large
+ */
     Route of(FrameHeader request) {
         Route route = byCode.get(request.kind());
         if (route == null) {
-            throw new MalformedException("a request of the unknown kind " + request.kind());
+            throw new MalformedException("unknown request kind " + request.kind());
         }
         bound(request, route.kind().name() + " request", route.kind().largestRequest());
         return route;
     }
 
     /**
-     * @throws MalformedException when a message is larger than its kind allows
-     */
+ * Throws {@link MalformedException} if the payload exceeds {@code maxBytes}.
+ */
     static void bound(FrameHeader header, String what, int largest) {
         if (header.length() > largest) {
             throw new MalformedException(
-                    "a " + what + " of " + header.length() + " bytes; at most " + largest + " are");
+                    what + " of " + header.length() + " bytes exceeds the limit of " + largest);
         }
     }
 }

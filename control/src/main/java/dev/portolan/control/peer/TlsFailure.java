@@ -6,7 +6,9 @@ import java.security.cert.CertificateNotYetValidException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Says what stands behind a failed handshake, and what would be right. */
+/**
+ * The translation of the JDK's TLS handshake errors into messages that name the cause and the remedy.
+ */
 final class TlsFailure {
     private TlsFailure() {}
 
@@ -14,19 +16,13 @@ final class TlsFailure {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             switch (cause) {
                 case CertificateExpiredException expired -> {
-                    return "the certificate shown has expired ("
-                            + expired.getMessage()
-                            + "); renew it";
+                    return "the presented certificate has expired (" + expired.getMessage() + "); renew it";
                 }
                 case CertificateNotYetValidException early -> {
-                    return "the certificate shown is not valid yet ("
-                            + early.getMessage()
-                            + "); compare the clocks of the nodes";
+                    return "the presented certificate is not valid yet (" + early.getMessage() + "); check the nodes' clocks";
                 }
                 case CertPathBuilderException unknown -> {
-                    return "the certificate shown is of an unknown authority; this node believes "
-                            + authorities(own)
-                            + ", and all nodes of a control cluster must share an authority";
+                    return "the presented certificate is signed by an unknown authority; this node trusts " + authorities(own) + ", and all control nodes must share a certificate authority";
                 }
                 default -> {}
             }
@@ -36,11 +32,11 @@ final class TlsFailure {
 
     private static String fromMessage(String message, NodeCredentials own) {
         if (message.contains("Empty client certificate chain")) {
-            return "the other side showed no certificate; nodes speak mutual TLS";
+            return "the peer presented no certificate; control nodes require mutual TLS";
         }
         if (message.contains("Unsupported or unrecognized SSL message")
                 || message.contains("plaintext connection")) {
-            return "the other side does not speak TLS; nodes speak mutual TLS 1.3";
+            return "the peer does not speak TLS; control nodes require mutual TLS 1.3";
         }
         if (message.startsWith("Received fatal alert: ") || message.startsWith("(")) {
             return "the other side refused this node's certificate ("

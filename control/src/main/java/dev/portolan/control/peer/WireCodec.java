@@ -5,12 +5,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * How one kind of value is written into a message and read from it.
- *
- * @param name of the value, for people
- * @param writer must write what {@code reader} reads
- * @param reader throws {@link MalformedException}, {@link IllegalArgumentException} or {@link
- *     DateTimeException} for what is no such value
+ * The binary encoding of one type, for peer messages and files.
+ * @param name the type's name in error messages
+ * @param writer encodes a value
+ * @param reader decodes a value, and throws {@link MalformedException}, {@link IllegalArgumentException} or {@link DateTimeException} for invalid input
  */
 public record WireCodec<T>(
         String name, BiConsumer<WireWriter, T> writer, Function<WireReader, T> reader) {
@@ -21,8 +19,9 @@ public record WireCodec<T>(
     }
 
     /**
-     * @throws MalformedException when the bytes are not one such value
-     */
+ * Decodes a value.
+ * @throws MalformedException unless the bytes hold exactly one valid value
+ */
     public T decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         try {

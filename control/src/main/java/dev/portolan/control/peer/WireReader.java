@@ -5,8 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads what {@link WireWriter} wrote. Throws {@link MalformedException} for anything else, and
- * nothing but that; allocates no more than the message has bytes.
+ * A decoder for the output of {@link WireWriter} that is safe on untrusted input. It throws only {@link MalformedException}, and its allocations are bounded by the message size.
  */
 public final class WireReader {
     public static final int LONGEST_TEXT = 1_024;
@@ -17,7 +16,9 @@ public final class WireReader {
         this.in = ByteBuffer.wrap(bytes);
     }
 
-    /** A number from 0 to 255. */
+    /**
+ * Reads an unsigned byte.
+ */
     public int tag() {
         need(1);
         return in.get() & 0xff;
@@ -26,16 +27,18 @@ public final class WireReader {
     public boolean flag() {
         int tag = tag();
         if (tag > 1) {
-            throw malformed(tag + " is neither yes nor no");
+            throw malformed("invalid boolean " + tag);
         }
         return tag == 1;
     }
 
-    /** One of the choices, by its place among them. */
+    /**
+ * Reads a one-byte ordinal and returns that element of {@code choices}.
+ */
     public <T> T choice(T[] choices) {
         int place = tag();
         if (place >= choices.length) {
-            throw malformed("choice " + place + " of " + choices.length);
+            throw malformed("ordinal " + place + " is out of range for " + choices.length + " values");
         }
         return choices[place];
     }
@@ -50,7 +53,6 @@ public final class WireReader {
         return in.getLong();
     }
 
-    /** A number that is not negative. */
     public long natural() {
         long number = number();
         if (number < 0) {
@@ -59,11 +61,13 @@ public final class WireReader {
         return number;
     }
 
-    /** How many elements follow, where each has at least {@code size} bytes. */
+    /**
+ * Reads an element count and checks that the remaining input can hold that many elements.
+ */
     public int count(int size) {
         int count = integer();
         if (count < 0 || count > in.remaining() / size) {
-            throw malformed(Integer.toUnsignedString(count) + " elements cannot follow");
+            throw malformed("element count " + Integer.toUnsignedString(count) + " exceeds the remaining input");
         }
         return count;
     }
@@ -78,7 +82,7 @@ public final class WireReader {
         need(Short.BYTES);
         int length = in.getShort() & 0xffff;
         if (length > LONGEST_TEXT) {
-            throw malformed("a text of " + length + " bytes");
+            throw malformed("string of " + length + " bytes is too long");
         }
         need(length);
         ByteBuffer content = in.slice(in.position(), length);
@@ -86,27 +90,29 @@ public final class WireReader {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(content).toString();
         } catch (CharacterCodingException e) {
-            throw new MalformedException("at byte " + in.position() + ": a text is not UTF-8", e);
+            throw new MalformedException("at byte " + in.position() + ": string is not valid UTF-8", e);
         }
     }
 
     /**
-     * @throws MalformedException when there are bytes left
-     */
+ * Throws {@link MalformedException} if unread bytes remain.
+ */
     public void end() {
         if (in.hasRemaining()) {
-            throw malformed(in.remaining() + " bytes too many");
+            throw malformed(in.remaining() + " trailing bytes");
         }
     }
 
-    /** What is wrong, with where. */
+    /**
+ * Returns an exception that includes the current offset.
+ */
     public MalformedException malformed(String what) {
         return new MalformedException("at byte " + in.position() + ": " + what);
     }
 
     private void need(int bytes) {
         if (in.remaining() < bytes) {
-            throw malformed("ends too early");
+            throw malformed("unexpected end of input");
         }
     }
 }

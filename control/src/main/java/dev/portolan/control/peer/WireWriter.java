@@ -3,13 +3,17 @@ package dev.portolan.control.peer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Writes one message: big-endian numbers; text (UTF-8) and bytes behind their length. */
+/**
+ * An encoder for one binary message. Numbers are big-endian. Strings (UTF-8) and byte arrays are length-prefixed.
+ */
 public final class WireWriter {
     private static final int SMALL = 256;
 
     private ByteBuffer out = ByteBuffer.allocate(SMALL);
 
-    /** A number from 0 to 255. */
+    /**
+ * Writes an unsigned byte.
+ */
     public void tag(int tag) {
         room(1).put((byte) tag);
     }
@@ -31,15 +35,14 @@ public final class WireWriter {
     }
 
     /**
-     * Text of at most {@link WireReader#LONGEST_TEXT} bytes.
-     *
-     * @throws IllegalArgumentException when it is longer
-     */
+ * Writes a string.
+ * @throws IllegalArgumentException if it exceeds {@link WireReader#LONGEST_TEXT}
+ */
     public void text(String text) {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         if (content.length > WireReader.LONGEST_TEXT) {
             throw new IllegalArgumentException(
-                    "a text of " + content.length + " bytes goes into no message");
+                    "string of " + content.length + " bytes is too long to encode");
         }
         room(Short.BYTES + content.length).putShort((short) content.length).put(content);
     }

@@ -1,6 +1,5 @@
 /**
- * The nodes of a control cluster and the connections between them: requests and replies over TCP,
- * bounded in size and number. What the messages mean is not known here.
+ * The transport between control nodes: requests, replies and one-way messages over mutual TLS, limited in size and number. Payloads are opaque to this package. Start at {@link dev.portolan.control.peer.PeerTransport}.
  */
 @NullMarked
 package dev.portolan.control.peer;

@@ -24,9 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The workloads that a lost control cluster left in the members. A decision starts from where they
- * run, as if this federation had placed them, so that adoption moves no pod. Mutable and for one
- * thread.
+ * The workloads that a previous, lost control cluster left running in the member clusters. Scheduling starts from their current locations, as if this federation had placed them, so that adoption moves no pod. Not thread-safe.
  */
 final class AdoptableWorkloads {
     private static final String STATUS_FIELD = "adoptable";
@@ -128,7 +126,9 @@ final class AdoptableWorkloads {
         return copies;
     }
 
-    /** A decision stands if it has taken effect somewhere, or covers every adoptable copy. */
+    /**
+ * Returns true if the stored decision has been applied in some cluster, or covers every adoptable copy.
+ */
     private static boolean stands(Placement placement, List<ClusterReplicas> copies) {
         List<ClusterName> chosen =
                 placement.spec().clusters().stream().map(ClusterReplicas::cluster).toList();

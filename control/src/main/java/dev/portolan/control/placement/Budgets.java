@@ -13,12 +13,14 @@ import dev.portolan.model.resource.StoredObject;
 import java.util.Optional;
 
 /**
- * How many replicas a workload may lose at once, by the PodDisruptionBudgets that select its pods.
- * As in Kubernetes, each holds for all clusters together here; one that cannot be read allows none.
+ * Evaluates the PodDisruptionBudgets that limit preemption. A budget applies to the sum of a workload's replicas in all member clusters. A malformed budget allows no disruption.
  */
 record Budgets(Mirror mirror, Workloads workloads) {
     private static final int PERCENT = 100;
 
+/**
+ * Returns the number of replicas that a placement may lose under all budgets that select its pods.
+ */
     int of(Placement placement) {
         int placed = placement.spec().clusters().stream().mapToInt(ClusterReplicas::replicas).sum();
         int wanted = placement.spec().replicas();
@@ -48,7 +50,9 @@ record Budgets(Mirror mirror, Workloads workloads) {
                 : count(most, wanted) - Math.max(0, wanted - placed);
     }
 
-    /** A number, or a part of all that is rounded up. */
+    /**
+ * Resolves an absolute number, or a percentage of {@code total} rounded up.
+ */
     private static int count(JsonNode value, int all) {
         String text = value.asText();
         return text.endsWith("%")

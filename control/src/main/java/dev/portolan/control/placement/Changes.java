@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What has changed since the {@link Surroundings} last followed: whoever holds a part of what they
- * are made of notes it here. Mutable and for one thread.
+ * Dirty flags that let the {@code SchedulingView} update its indexes incrementally. The scheduling loop's caches set them, and the view drains them before each decision. Not thread-safe.
  */
 final class Changes {
-    /** A follower never consumes the changes, so they need a bound. */
+    /**
+ * Bounds memory on a follower node, which does not schedule and so does not drain the changes.
+ */
     private static final int MAX_PLACEMENTS = 50_000;
 
     private final Set<ResourceKey> placements = new HashSet<>();
@@ -21,7 +22,9 @@ final class Changes {
     private boolean services;
     private boolean everything = true;
 
-    /** An object was stored or removed. */
+    /**
+ * Records that an object was created, updated or deleted.
+ */
     void stored(ResourceKey key) {
         ResourceType type = key.type();
         if (type.equals(ResourceType.PLACEMENTS)) {
@@ -33,7 +36,9 @@ final class Changes {
         }
     }
 
-    /** A placement is under way, or no longer; or something else is known of its workload. */
+    /**
+ * Records a change of a placement, of its in-flight state or of its workload.
+ */
     void placement(ResourceKey key) {
         if (placements.size() >= MAX_PLACEMENTS) {
             placements.clear();
@@ -42,12 +47,13 @@ final class Changes {
         placements.add(key);
     }
 
-    /** The rules for all have changed, or nobody knows what has. */
+    /**
+ * Forces a full rebuild, for a change that affects all placements or whose extent is unknown.
+ */
     void everything() {
         everything = true;
     }
 
-    /** Whether nothing that was known before can be built on. */
     boolean isEverything() {
         return everything;
     }
@@ -60,7 +66,9 @@ final class Changes {
         return services;
     }
 
-    /** All has been followed. Gives the placements that have changed. */
+    /**
+ * Resets all flags, and returns the keys of the changed placements.
+ */
     List<ResourceKey> followed() {
         List<ResourceKey> changed = new ArrayList<>(placements);
         placements.clear();

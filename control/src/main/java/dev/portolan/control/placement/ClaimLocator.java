@@ -77,7 +77,9 @@ record ClaimLocator(
         return Optional.of(holders);
     }
 
-    /** Kubernetes names a replica's claim TEMPLATE-STATEFULSET-ORDINAL. */
+    /**
+ * Returns, per cluster, the number of StatefulSet replicas up to the highest ordinal that has a claim there. Kubernetes names such a claim TEMPLATE-STATEFULSET-ORDINAL.
+ */
     private Map<ClusterName, Integer> replicasWithClaims() {
         Map<ClusterName, Integer> replicas = new HashMap<>();
         for (VolumeNeed template : workload.claimTemplates()) {

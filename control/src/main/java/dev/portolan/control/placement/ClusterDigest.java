@@ -17,10 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What of a member's report matters to decisions, coarse enough that jitter does not: two digests
- * that differ are a reason to decide anew. Free capacity counts in tenths of what there is; a round
- * trip counts as changed when it differs from the one of the digest before by more than 20 % and 2
- * ms.
+ * A coarse summary of the properties of a member cluster that affect scheduling. The work queue compares digests instead of raw status reports, so that measurement jitter does not trigger rescheduling.
+ * @param freeTenths free capacity by resource, in tenths of the allocatable amount; two extra entries hold total CPU and memory
+ * @param latency round-trip times to other members; a value is updated only if it changes by more than both 20% and 2 ms
  */
 record ClusterDigest(
         boolean ready,
@@ -38,7 +37,9 @@ record ClusterDigest(
     private static final double LATENCY_MILLIS = 2;
     private static final int CLASSES = 10;
 
-    /** The digest of a report; figures that have hardly changed are taken from {@code before}. */
+    /**
+ * Summarizes a member. Round-trip times that are within the tolerance keep their value from the previous digest.
+ */
     static ClusterDigest of(MemberCluster member, Optional<ClusterDigest> before) {
         Map<ClusterName, Double> latency = new TreeMap<>();
         Map<ClusterName, Double> known = before.map(ClusterDigest::latency).orElse(Map.of());
@@ -111,8 +112,8 @@ record ClusterDigest(
                     Math.ceilDiv(
                             CLASSES * free.amount(resource), Math.max(1, all.amount(resource))));
         }
-        tenths.put("cpu of all nodes", all.cpu().value());
-        tenths.put("memory of all nodes", all.memory().value());
+        tenths.put("total cpu", all.cpu().value());
+        tenths.put("total memory", all.memory().value());
         return tenths;
     }
 }

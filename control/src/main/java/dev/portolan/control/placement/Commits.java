@@ -1,6 +1,6 @@
 package dev.portolan.control.placement;
 
-import dev.portolan.control.placement.Selection.Selected;
+import dev.portolan.control.placement.Workloads.Selected;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.Taint;
 import dev.portolan.model.control.EventSink.Severity;
@@ -32,8 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * From plans to what is to be committed, with what others give up for them. All of it is under way
- * then. Mutable and for one thread.
+ * Converts the scheduler's plans into commit effects, including those for the victims of preemption. Each new placement is marked as in flight, so that later decisions see its reservation. Not thread-safe.
  */
 final class Commits {
     private static final int CLUSTERS_PER_EVENT = 3;
@@ -46,9 +45,14 @@ final class Commits {
     private final UnderWay underWay;
     private final Preemption preemption;
 
-    /** The revision of the newest decision, and how many there were on it before. */
+    /**
+ * The store revision that the latest decision was based on.
+ */
     private Revision decidedOn = Revision.ZERO;
 
+/**
+ * The number of earlier decisions on the same revision. Stored as {@code spec.turn}, so that decisions can be replayed in order.
+ */
     private int turn;
 
     Commits(
@@ -66,10 +70,8 @@ final class Commits {
     }
 
     /**
-     * None where nothing is new.
-     *
-     * @param plan which may be under way so far
-     */
+ * Returns the commits for a plan and its preemption victims, or an empty list if nothing changes. A tentative in-flight entry for the key is discarded first.
+ */
     List<Effect.Commit> of(ResourceKey key, Selected one, Plan plan, Term leader, Instant now) {
         underWay.remove(key);
         Preemption.Relief relief = preemption.find(key, one, plan, now);
@@ -111,8 +113,7 @@ final class Commits {
         StoredObject template = workloads.template(key).orElseThrow();
         Optional<StoredObject> stored = mirror.get(key);
         String reason =
-                "no policy selects it, so it stops; its volumes are on "
-                        + current.replicasWithVolumes().keySet();
+                "stopped because no policy selects the workload; its volumes remain on " + current.replicasWithVolumes().keySet();
         PlacementWriter.Written next = PlacementWriter.stopped(stored.orElseThrow(), reason, now);
         underWay.put(next.placement());
         return Optional.of(
@@ -193,7 +194,9 @@ final class Commits {
                 : "a workload of another namespace";
     }
 
-    /** Replicas leave a cluster for a workload that matters more. */
+    /**
+ * Returns the commit that evicts replicas of a placement in favour of a higher-priority workload.
+ */
     private Optional<Effect.Commit> giveWay(
             Placement placement,
             List<Preemption.Leave> leaves,
@@ -209,13 +212,7 @@ final class Commits {
                         .map(entry -> new ClusterReplicas(entry.getKey(), entry.getValue()))
                         .toList();
         String reason =
-                leaves.stream()
-                                .map(leave -> leave.replicas() + " leave " + leave.cluster())
-                                .collect(Collectors.joining(", "))
-                        + " for "
-                        + nameFor(placement.namespace(), other.ref())
-                        + ", which has priority "
-                        + other.priority().value();
+                leaves.stream().map(leave -> leave.replicas() + " preempted on " + leave.cluster()).collect(Collectors.joining(", ")) + " by " + nameFor(placement.namespace(), other.ref()) + ", which has priority " + other.priority().value();
         ResourceKey key = placement.key();
         boolean hasPersistentData =
                 workloads.known(key).filter(Workload::hasPersistentData).isPresent();

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Placements that lack no replica and that more room anywhere may yet better: replicas are where
- * they are to leave, since they fitted nowhere else, or a cluster that is to have them too is full.
+ * The placements that have no unplaced replicas but could improve with more capacity. Either some replicas remain on a cluster that they should leave because they fit nowhere else, or a cluster that should get replicas is full. The work queue retries them when capacity is freed. Not thread-safe.
  */
 final class Cramped {
     private final TreeSet<ResourceKey> placements = new TreeSet<>();
 
-    /** Takes in how a placement was decided last, whether or not that was written. */
+    /**
+ * Adds or removes a placement according to its latest plan, whether or not that plan was committed.
+ */
     void note(ResourceKey placement, Plan plan) {
         if (plan.cramped()) {
             placements.add(placement);

@@ -16,15 +16,18 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The times at which replicas leave lost clusters, and clusters that do not run their pods. */
+/**
+ * The times at which replicas must leave a member cluster that is unreachable, keeps their pods pending, or refuses to create them. The scheduling loop computes them in every step and reschedules a placement when its deadline passes.
+ */
 final class Deadlines {
     private record Deadline(ResourceKey placement, Instant at) {}
 
     private final List<Deadline> deadlines = new ArrayList<>();
 
     /**
-     * @param tolerated for how long a placement stays where nobody answers; empty for ever
-     */
+ * Collects the deadlines of all cached placements.
+ * @param tolerated returns the time that a placement may stay on an unreachable cluster, or empty for no limit
+ */
     Deadlines(Mirror mirror, Function<ResourceKey, Optional<Duration>> tolerated) {
         for (Placement placement : mirror.pending()) {
             placement.status().clusters().stream()
@@ -54,7 +57,9 @@ final class Deadlines {
         }
     }
 
-    /** Placements with a deadline after {@code before} and not after {@code now}. */
+    /**
+ * Returns the placements with a deadline in the interval {@code (lastCheck, now]}.
+ */
     List<ResourceKey> passed(Instant before, Instant now) {
         return deadlines.stream()
                 .filter(deadline -> deadline.at().isAfter(before) && !deadline.at().isAfter(now))

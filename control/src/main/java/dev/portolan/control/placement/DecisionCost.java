@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Estimates the work of a decision for the {@link FairWorkQueue}, in plain decisions. The estimate
- * uses sizes instead of a clock, so the loop stays deterministic. Valid for one step.
+ * Estimates the CPU cost of scheduling a workload, for the {@link FairWorkQueue}. A simple decision costs 1. The estimate uses object sizes instead of a clock, so the loop stays deterministic. An instance is valid for one step of the loop.
  */
 final class DecisionCost {
     private static final int CEL_COST_PER_UNIT = 2_000;

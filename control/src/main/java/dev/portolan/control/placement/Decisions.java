@@ -1,6 +1,6 @@
 package dev.portolan.control.placement;
 
-import dev.portolan.control.placement.Selection.Selected;
+import dev.portolan.control.placement.Workloads.Selected;
 import dev.portolan.model.control.Term;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
@@ -25,8 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Makes decisions one after the other, each on the fleet as the ones before it leave it. Mutable
- * and for one thread.
+ * Schedules a batch of workloads one by one, so that each decision sees the reservations of the earlier ones. A workload whose decision throws is skipped and reported, and does not affect the rest. Not thread-safe.
  */
 final class Decisions {
     private final PlacementDecider decider;
@@ -38,7 +37,9 @@ final class Decisions {
     private final SetAsideReports setAside;
     private final Waiting waiting = new Waiting();
 
-    /** Those whose promised room is not in sight at the moment. */
+    /**
+ * Grace periods of preemptors whose nominated capacity does not currently appear in the members' reports.
+ */
     private final Waiting promised = new Waiting();
 
     Decisions(
@@ -69,12 +70,16 @@ final class Decisions {
         doubts.forget(placement);
     }
 
-    /** Those that wait no longer: for what they call or must be with, or for promised room. */
+    /**
+ * Returns the placements whose wait for dependencies or for nominated capacity has just expired.
+ */
     List<ResourceKey> overdue(Instant now) {
         return Stream.of(waiting, promised).flatMap(all -> all.overdue(now).stream()).toList();
     }
 
-    /** First placements that wait for what they call or must be with. */
+    /**
+ * Returns the new placements that wait for a called service or a required affinity target to be placed.
+ */
     List<ResourceKey> waiting() {
         return waiting.keys();
     }
@@ -85,7 +90,9 @@ final class Decisions {
                 .min(Instant::compareTo);
     }
 
-    /** Those that are to be decided on with these. */
+    /**
+ * Returns the unplaced gang members that must join the batch, except for those in flight.
+ */
     List<ResourceKey> mates(Map<ResourceKey, Selected> selected) {
         return sets.mates(selected).stream().filter(key -> !underWay.contains(key)).toList();
     }
@@ -106,9 +113,8 @@ final class Decisions {
     }
 
     /**
-     * Decides what is selected; what is not as before is to be committed, and is under way. What
-     * matters more comes first, and of equals what runs already.
-     */
+ * Schedules a batch and returns a commit for each placement that changes. Those placements are then in flight. Higher priorities go first; within a priority, existing placements go before new ones.
+ */
     List<Effect.Commit> decide(Map<ResourceKey, Selected> selected, Term leader, Instant now) {
         TreeMap<Integer, Map<ResourceKey, Selected>> byPriority =
                 new TreeMap<>(Comparator.reverseOrder());
@@ -170,7 +176,8 @@ final class Decisions {
         List<ResourceKey> order = order(selected);
         for (ResourceKey key : order) {
             Selected one = known(selected, key);
-            // One that has just given way to another is looked at when that is in force.
+            // A workload that was just preempted is in flight, and is rescheduled after that
+            // commit.
             if (!sets.isOpen(key) && !underWay.contains(key)) {
                 waiting.remove(key);
                 Plan plan = surroundings.decide(decider, one.workload(), one.policy(), now);
@@ -192,7 +199,9 @@ final class Decisions {
         return Objects.requireNonNull(selected.get(key), key::toString);
     }
 
-    /** Those that must be with others come last, so that they know where these are. */
+    /**
+ * Orders a batch. Workloads with required affinity come last, so that their targets are already placed.
+ */
     private static List<ResourceKey> order(Map<ResourceKey, Selected> selected) {
         Map<ResourceKey, Workload> batch = new HashMap<>();
         selected.forEach((key, one) -> batch.put(key, one.workload()));
@@ -208,9 +217,8 @@ final class Decisions {
     }
 
     /**
-     * A first placement waits a moment for what it calls or must be with, so that it comes near it
-     * at once.
-     */
+ * Returns true if a new workload should wait briefly for the services that it calls and for its affinity targets, so that it starts near them.
+ */
     private boolean waits(ResourceKey key, Selected one, Instant now) {
         if (!surroundings.hasCompanyOf(one.workload(), one.policy())) {
             return waiting.waits(key, now);

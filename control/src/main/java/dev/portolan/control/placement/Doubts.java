@@ -20,11 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The decisions that have to be made again because something that matters has changed. Mutable and
- * for one thread.
+ * The queue of placements that must be scheduled again because one of their inputs changed. Like a Kubernetes controller's event handlers, it maps each watch event to the affected keys. Not thread-safe.
  */
 final class Doubts {
-    /** Beyond that many moves everything is doubtful: a node that does not lead never asks. */
+    /**
+ * Beyond this number, all placements are queued instead. Bounds memory on a follower node, which never polls.
+ */
     private static final int MOST_MOVES = 10_000;
 
     private final Mirror mirror;
@@ -36,15 +37,15 @@ final class Doubts {
     private final FairWorkQueue doubtful = new FairWorkQueue();
     private final Set<Moved> moved = new LinkedHashSet<>();
 
-    /** Whether there may be room now for what has found none. */
+    /**
+ * True if capacity may have become available since the last poll.
+ */
     private boolean room;
 
     /**
-     * A placement whose clusters or labels have changed, which may concern those that are to be
-     * with it or away from it.
-     *
-     * @param labels of its workload; empty where nobody knows them any more
-     */
+ * A change of a workload's clusters or labels, which may affect workloads that have affinity or anti-affinity to it.
+ * @param labels the workload's labels, or empty if they are no longer known
+ */
     private record Moved(ResourceKey placement, Optional<Map<String, String>> labels) {}
 
     Doubts(Mirror mirror, Workloads workloads, UnderWay underWay, Surroundings surroundings) {
@@ -54,7 +55,9 @@ final class Doubts {
         this.surroundings = surroundings;
     }
 
-    /** Everything is doubtful, and nothing is known of how it was decided. */
+    /**
+ * Discards all state and queues every placement. Called after the store is listed.
+ */
     void startOver() {
         triggers.clear();
         cramped.clear();
@@ -64,10 +67,9 @@ final class Doubts {
     }
 
     /**
-     * Doubts what a change reaches.
-     *
-     * @param event one that the mirror has taken in
-     */
+ * Queues the placements that a change affects, and returns the scope of the change.
+ * @param event a change that the {@link Mirror} has already applied
+ */
     Triggers.Reach take(WatchEvent event) {
         ResourceKey key = event.object().key();
         allIn(mirror.permissions().invalidate(key));
@@ -101,7 +103,9 @@ final class Doubts {
         return reach;
     }
 
-    /** Those that meant a workload by its old labels are concerned as those that do by the new. */
+    /**
+ * Tracks both the old and the new labels, because affinity terms may match either.
+ */
     private void noteLabels(WatchEvent event) {
         event.previous()
                 .filter(before ->
@@ -130,7 +134,9 @@ final class Doubts {
         moved.clear();
     }
 
-    /** What has all its replicas and whose policy does not want to know is left alone. */
+    /**
+ * Queues every placement, except fully placed ones whose policy opts out through {@code spec.decideAgain}.
+ */
     private void everythingBut(Predicate<Occasions> isSettled) {
         Set<String> settled =
                 mirror.policies().values().stream()
@@ -149,9 +155,8 @@ final class Doubts {
     }
 
     /**
-     * Queues the objects of some namespaces, and the cluster-scoped ones: a Namespace is among
-     * them.
-     */
+ * Queues the objects in the given namespaces, and all cluster-scoped objects, which include the Namespaces themselves.
+ */
     private void allIn(Set<Namespace> namespaces) {
         if (!namespaces.isEmpty()) {
             workloads.placements().stream()
@@ -170,12 +175,16 @@ final class Doubts {
         doubtful.addAll(placements);
     }
 
-    /** Whoever lacks room is looked at again. */
+    /**
+ * Makes the next poll queue all placements that are short of capacity.
+ */
     void unplaced() {
         room = true;
     }
 
-    /** Takes out at most so many that are not under way. */
+    /**
+ * Removes and returns up to {@code limit} placements that are not in flight.
+ */
     List<ResourceKey> next(int limit) {
         neighboursOfMoved();
         whereThereIsRoom();
@@ -183,6 +192,9 @@ final class Doubts {
                 Math.max(0, limit), underWay.keys(), new DecisionCost(mirror, workloads)::of);
     }
 
+/**
+ * Returns true if a queued placement can be polled now.
+ */
     boolean hasReady() {
         return doubtful.hasReady(underWay.keys());
     }
@@ -191,12 +203,16 @@ final class Doubts {
         doubtful.remove(placement);
     }
 
-    /** A placement was decided so, whether or not that was written. */
+    /**
+ * Records whether the latest plan for a placement, committed or not, was limited by capacity.
+ */
     void decided(ResourceKey placement, Plan plan) {
         cramped.note(placement, plan);
     }
 
-    /** A placement is not to be any more. */
+    /**
+ * Stops retrying a dropped placement when capacity is freed.
+ */
     void forget(ResourceKey placement) {
         cramped.remove(placement);
     }

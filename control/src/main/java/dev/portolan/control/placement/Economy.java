@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Keeps what the loop remembers small, since there are many workloads and few policies, clusters
- * and namespaces: of placements what decisions depend on, without the words for people, and of
- * equal values one. Mutable and for one thread.
+ * Reduces the memory of cached placements and workloads. Many workloads share few policies, clusters and namespaces, so equal values are replaced by one instance. Fields that only explain a decision are dropped. Not thread-safe.
  */
 final class Economy {
-    /** Then it begins anew: what is older is found in what is remembered, and nowhere else. */
+    /**
+ * The table is cleared at this size. Values that were already interned stay shared among their holders.
+ */
     private static final int MOST = 16_384;
 
     /**
@@ -29,9 +29,8 @@ final class Economy {
     private final Map<Integer, WeakReference<Object>> known = new HashMap<>();
 
     /**
-     * The placement without verdicts, history and conditions, and with its reason only where
-     * replicas are missing: the stored object has them.
-     */
+ * Returns a copy without verdicts, history and conditions, which remain in the stored object. The reason is kept only if replicas are unplaced.
+ */
     Placement inBrief(Placement placement) {
         Placement.Spec spec = placement.spec();
         Placement.Status status = placement.status();
@@ -93,8 +92,10 @@ final class Economy {
         return shares.stream().map(this::one).toList();
     }
 
-    /** The first of all equal values. */
-    @SuppressWarnings("unchecked") // What is equal here is of one type: records, strings, lists.
+    /**
+ * Returns an equal instance from the table, or adds and returns the given one.
+ */
+    @SuppressWarnings("unchecked") // Equal records, strings and lists have the same type.
     <T> T one(T value) {
         if (known.size() >= MOST) {
             known.clear();

@@ -11,25 +11,29 @@ import dev.portolan.model.resource.StoredObject;
 
 import java.util.List;
 
-/** What the loop wants done. */
+/**
+ * A side effect that the scheduling loop requests. The loop does no I/O itself: its driver executes the effects and feeds the results back as {@link Input}s.
+ */
 public sealed interface Effect {
     /**
-     * Put a decision in force; it is answered by {@link Input.Answered} or {@link Input.Failed}.
-     *
-     * @param news what people are to be told once it is
-     */
+ * Commits a decision. The result is {@link Input.Answered} or {@link Input.Failed}.
+ * @param news the event to record if the commit succeeds
+ */
     record Commit(PlanCommitter.Commit commit, Tell news) implements Effect {}
 
-    /** Delete a placement; only a failure is answered, by {@link Input.Failed}. */
+    /**
+ * Deletes a Placement or an expired template. Only a failure is reported back, as {@link Input.Failed}.
+ */
     record Remove(ResourceKey placement, Revision expected) implements Effect {}
 
     /**
-     * Write the status of a policy; a conflict needs no answer, since the change that caused it
-     * comes as an input.
-     */
+ * Updates the status of a policy, quota or Placement. Conflicts are not reported back, because the conflicting change arrives through the watch.
+ */
     record WriteStatus(ResourceKey policy, Document content, Revision expected) implements Effect {}
 
-    /** Ask a plug-in about a workload; it is answered by {@link Input.Opined}, whatever happens. */
+    /**
+ * Calls a placement plugin for a workload. The result is always {@link Input.Opined}, even if the call fails.
+ */
     record Ask(
             ResourceKey placement,
             PlacementPlugin plugin,
@@ -37,7 +41,9 @@ public sealed interface Effect {
             List<MemberCluster> clusters)
             implements Effect {}
 
-    /** Tell people. */
+    /**
+ * Records a Kubernetes Event.
+ */
     record Tell(StoredObject about, EventSink.Severity severity, String reason, String message)
             implements Effect {}
 }

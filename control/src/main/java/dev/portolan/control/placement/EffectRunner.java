@@ -21,8 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
- * Carries effects out on the store, side by side and without waiting for them. Safe for use by many
- * threads.
+ * Executes the scheduling loop's effects. Each store write and plugin call runs on its own virtual thread, so the loop does not wait for them. Thread-safe.
  */
 final class EffectRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EffectRunner.class);
@@ -51,10 +50,9 @@ final class EffectRunner implements AutoCloseable {
     }
 
     /**
-     * Begins with effects; the store's own deadlines bound them.
-     *
-     * @param answers gets what the loop is to be told, on other threads; may block
-     */
+ * Starts the effects and returns. The store's own timeouts bound the writes.
+ * @param answers receives the results on other threads; may block
+ */
     void run(List<Effect> effects, Consumer<Input> answers) {
         for (Effect effect : effects) {
             switch (effect) {
@@ -126,7 +124,7 @@ final class EffectRunner implements AutoCloseable {
 
     private Optional<Input> remove(Effect.Remove remove) {
         if (leadership.leading().isEmpty()) {
-            return Optional.of(new Input.Failed(remove.placement(), "this node no longer leads"));
+            return Optional.of(new Input.Failed(remove.placement(), "this node is no longer the leader"));
         }
         try {
             WriteOutcome outcome = store.write(Write.delete(remove.placement(), remove.expected()));
@@ -134,9 +132,9 @@ final class EffectRunner implements AutoCloseable {
                 case WriteOutcome.Written written -> Optional.empty();
                 case WriteOutcome.NotFound gone -> Optional.empty();
                 case WriteOutcome.Conflict conflict ->
-                        Optional.of(new Input.Failed(remove.placement(), "it has changed since"));
+                        Optional.of(new Input.Failed(remove.placement(), "the object was modified concurrently"));
                 case WriteOutcome.AlreadyExists exists ->
-                        throw new IllegalStateException("a delete found " + exists);
+                        throw new IllegalStateException("unexpected outcome of a delete: " + exists);
             };
         } catch (StoreException e) {
             LOG.warn(

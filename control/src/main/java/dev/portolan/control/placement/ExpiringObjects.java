@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Deletes unused reservations, and finished Jobs whose TTL has run out. Mutable and for one thread.
+ * Tracks templates that the scheduling loop deletes at a set time: unused capacity reservations, and finished Jobs with {@code ttlSecondsAfterFinished}. Not thread-safe.
  */
 final class ExpiringObjects {
     private final Map<ResourceKey, Instant> until = new TreeMap<>();
@@ -32,7 +32,9 @@ final class ExpiringObjects {
                         end -> until.put(object.key(), end), () -> until.remove(object.key()));
     }
 
-    /** Removes what has run out, and asks again after a while should that fail. */
+    /**
+ * Returns deletions for the expired objects, and schedules a retry in case a deletion fails.
+ */
     List<Effect> due(Mirror mirror, Instant now) {
         List<Effect> removals = new ArrayList<>();
         until.replaceAll((key, end) -> {

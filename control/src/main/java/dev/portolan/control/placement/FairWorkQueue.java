@@ -20,14 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A work queue of placements that serves namespaces in turn, so that the backlog of one delays
- * another by at most one batch. A key is queued at most once. Deterministic; for one thread.
+ * A work queue of placements that serves namespaces round-robin, so that the backlog of one delays another by at most one batch. A key is queued at most once. Deterministic and not thread-safe.
  */
 final class FairWorkQueue {
     /**
-     * The cost that one namespace may have in a batch and in flight together. A plain decision
-     * costs 1.
-     */
+ * The total cost that one namespace may have in the current batch and in flight. A simple decision costs 1.
+ */
     static final int NAMESPACE_BUDGET = 256;
 
     /** The namespace that was served longest ago comes first. No queue is empty. */

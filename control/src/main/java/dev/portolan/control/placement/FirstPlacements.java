@@ -1,6 +1,6 @@
 package dev.portolan.control.placement;
 
-import dev.portolan.control.placement.Selection.Selected;
+import dev.portolan.control.placement.Workloads.Selected;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
 import dev.portolan.model.placement.Plan;
@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides on workloads that are placed for the first time, at the same time. Their plans are under
- * way then. Mutable and for one thread.
+ * Jointly schedules workloads that run nowhere yet. Their plans are reserved tentatively as in-flight placements, improved by the {@link Together}, and withdrawn if their gang cannot be placed completely. Not thread-safe.
  */
 final class FirstPlacements implements Together.Board<ResourceKey> {
     private final PlacementDecider decider;
@@ -38,12 +37,16 @@ final class FirstPlacements implements Together.Board<ResourceKey> {
         this.now = now;
     }
 
-    /** Whether a workload is to be placed now; asked in their order. */
+    /**
+ * Decides whether to schedule a workload now. Called in scheduling order, after the earlier workloads have their reservations.
+ */
     interface Readiness {
         boolean isReady(ResourceKey placement);
     }
 
-    /** The plans in the order in which they were made at first. */
+    /**
+ * Returns a plan for each ready workload, in the given order.
+ */
     Map<ResourceKey, Plan> decide(List<ResourceKey> order, Readiness readiness) {
         Map<ResourceKey, Plan> first = new LinkedHashMap<>();
         for (ResourceKey key : order) {
@@ -66,7 +69,9 @@ final class FirstPlacements implements Together.Board<ResourceKey> {
         return first;
     }
 
-    /** There is more room than there was. */
+    /**
+ * Schedules a workload again after a blocked gang has released its capacity.
+ */
     private Plan again(ResourceKey key) {
         take(key);
         Plan plan = decide(key);

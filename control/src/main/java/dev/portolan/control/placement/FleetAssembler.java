@@ -26,14 +26,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Assembles the fleet as a decider sees it, from the members' reports and the placements, those
- * under way included. Mutable and for one thread: each decision that is added is seen by the next.
+ * Maintains the {@link FleetView} that the scheduling algorithm reads: the member clusters, the capacity that stored and in-flight placements hold on them, and the locations of services. Updates are incremental, so each decision sees the previous one. Not thread-safe.
  */
 final class FleetAssembler {
-    /** The same list in every view until a member reports, which deciders are faster with. */
+    /**
+ * Sorted by name. All views share this instance until a member changes, which lets the scheduler reuse work.
+ */
     private List<MemberCluster> members = List.of();
 
-    /** What is held on each member, in their order. */
+    /**
+ * Parallel to {@code members}.
+ */
     private List<Held> held = List.of();
 
     private final Map<ClusterName, Held> heldOn = new HashMap<>();
@@ -43,11 +46,15 @@ final class FleetAssembler {
     private final Map<ServiceRef, Map<ClusterName, Integer>> unplacedServices = new TreeMap<>();
     private final Neighbourhood neighbourhood;
 
-    /** What placements claim of a cluster, be it a member or not. */
+    /**
+ * The resources that placements hold on one cluster, which need not be a current member.
+ */
     private static final class Held {
         private Claim claim = Claim.NONE;
 
-        /** In use beyond what is reserved: by pods that are about to end. */
+        /**
+ * Usage beyond the reservations, by pods that are about to terminate.
+ */
         private ResourceVector leaving = ResourceVector.ZERO;
 
         Claim claim() {
@@ -69,13 +76,16 @@ final class FleetAssembler {
             Map<ClusterName, ResourceVector> releasing) {}
 
     /**
-     * @param neighbourhood an empty one
-     */
+ * Creates a builder without members or placements.
+ * @param neighbourhood an empty index, which this builder keeps up to date
+ */
     FleetAssembler(Neighbourhood neighbourhood) {
         this.neighbourhood = neighbourhood;
     }
 
-    /** The newest reports of all members, in place of those before. */
+    /**
+ * Replaces all member clusters.
+ */
     void members(Collection<MemberCluster> reports) {
         members =
                 List.copyOf(
@@ -85,7 +95,9 @@ final class FleetAssembler {
         held = members.stream().map(member -> heldOn(member.name())).toList();
     }
 
-    /** Everything that members serve by themselves, in place of what was before. */
+    /**
+ * Replaces the ready endpoint counts that members report. They locate services that no placement backs.
+ */
     void services(Collection<MemberService> services) {
         unplacedServices.clear();
         for (MemberService service : services) {
@@ -98,12 +110,9 @@ final class FleetAssembler {
     }
 
     /**
-     * Adds a placement that is not there.
-     *
-     * @param replaced the stored placement, if {@code placement} is still in flight. Its
-     *     reservations stay claimed: the commit may be refused, and the state machine checks only a
-     *     cluster's totals, so it would not notice a node that is sold twice.
-     */
+ * Adds a placement that is not tracked yet.
+ * @param replaced the stored placement, if {@code placement} is still in flight. Its reservations still count: the commit may be refused, and the state machine checks only a cluster's totals, so it would not notice an overcommitted node
+ */
     void put(Placement placement, Optional<Placement> replaced, Optional<Workload> workload) {
         ResourceKey key = placement.key();
         var releasing = replaced.map(stored -> releasing(stored, placement)).orElse(Map.of());
@@ -117,7 +126,9 @@ final class FleetAssembler {
         });
     }
 
-    /** Takes a placement out, if it is there. */
+    /**
+ * Removes a placement, if it is tracked.
+ */
     void remove(ResourceKey key) {
         Known before = placements.remove(key);
         if (before == null) {
@@ -137,7 +148,9 @@ final class FleetAssembler {
         return index.computeIfAbsent(ref, key -> new TreeSet<>());
     }
 
-    /** The fleet for a decision on one workload. */
+    /**
+ * Returns the view for scheduling one workload, limited to the services that it calls or backs.
+ */
     FleetView viewFor(Workload workload, PlacementPolicy policy, Revision basedOn) {
         ResourceKey key = Placement.key(workload.ref());
         Map<ServiceRef, Map<ClusterName, Integer>> services = new TreeMap<>();
@@ -158,7 +171,9 @@ final class FleetAssembler {
                 neighbourhood.of(workload, policy));
     }
 
-    /** The fleet for decisions on all workloads together. */
+    /**
+ * Returns the view with all services, for rebalancing.
+ */
     FleetView view(Revision basedOn) {
         Map<ServiceRef, Map<ClusterName, Integer>> services = new TreeMap<>(unplacedServices);
         serving.keySet()
@@ -174,12 +189,13 @@ final class FleetAssembler {
                 List.of());
     }
 
-    /** What placements claim of a cluster. */
     Claim claimOf(ClusterName cluster) {
         return heldOn(cluster).claim();
     }
 
-    /** What pods still use, by cluster, that their placements, but for one, have given up there. */
+    /**
+ * Returns, per cluster, the resources that placements have released but their pods still use. One placement is left out.
+ */
     Map<ClusterName, ResourceVector> leavingBut(ResourceKey one) {
         Map<ClusterName, ResourceVector> leaving = new TreeMap<>();
         heldOn.forEach((cluster, on) -> leaving.put(cluster, on.leaving));
@@ -192,13 +208,17 @@ final class FleetAssembler {
         return leaving;
     }
 
-    /** Whether everything runs somewhere that a workload calls or must be with. */
+    /**
+ * Returns true if all services that a workload calls, and all its required affinity targets, are placed.
+ */
     boolean hasCompanyOf(Workload workload, PlacementPolicy policy) {
         return workload.calls().stream().allMatch(this::runs)
                 && !neighbourhood.isMissed(workload, policy);
     }
 
-    /** Whether any placement, or any member by itself, has replicas of a service. */
+    /**
+ * Returns true if a placement backs the service, or a member reports ready endpoints for it.
+ */
     private boolean runs(ServiceRef service) {
         return unplacedServices.getOrDefault(service, Map.of()).values().stream()
                         .anyMatch(count -> count > 0)
@@ -225,6 +245,10 @@ final class FleetAssembler {
         return replicas;
     }
 
+/**
+ * Updates the totals with a placement's reserved, observed and nominated resources.
+ * @param sign 1 to add them, -1 to subtract them
+ */
     private void count(Placement placement, int sign) {
         Map<ClusterName, ResourceVector> observed = new HashMap<>();
         placement

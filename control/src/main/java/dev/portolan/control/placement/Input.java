@@ -11,39 +11,53 @@ import dev.portolan.model.resource.WatchEvent;
 import java.util.List;
 import java.util.Optional;
 
-/** What the loop is told. */
+/**
+ * An input to the scheduling loop: data from the store, a change of leadership, a timer, or the result of a {@link Effect}.
+ */
 public sealed interface Input {
-    /** Everything that is stored, as it was at a revision; what was known before is forgotten. */
+    /**
+ * A full listing of the store at one revision. Replaces the loop's cached state.
+ */
     record Listed(Revision revision, List<StoredObject> objects) implements Input {
         public Listed {
             objects = List.copyOf(objects);
         }
     }
 
-    /** Changes in the order of their revisions. */
+    /**
+ * Watch events, in revision order.
+ */
     record Changed(List<WatchEvent> events) implements Input {
         public Changed {
             events = List.copyOf(events);
         }
     }
 
-    /** This node leads from now on, or no longer does. */
+    /**
+ * This node gained or lost the leadership.
+ * @param term the term in which this node leads, or empty on a follower
+ */
     record Led(Optional<Term> term) implements Input {}
 
-    /** The time that was asked for has come. */
+    /**
+ * The wake-up time that the previous step requested has arrived.
+ */
     record Woke() implements Input {}
 
-    /** What became of a commit. */
+    /**
+ * The state machine accepted or refused a commit.
+ */
     record Answered(Effect.Commit effect, PlanCommitter.Outcome outcome) implements Input {}
 
     /**
-     * What a plug-in has said.
-     *
-     * @param template the revision that it was shown
-     */
+ * A plugin call ended with a response or an error.
+ * @param template the revision of the template that was sent to the plugin
+ */
     record Opined(ResourceKey placement, Revision template, PluginOpinion opinion)
             implements Input {}
 
-    /** A commit or a removal had no outcome. */
+    /**
+ * A commit or deletion failed, or its outcome is unknown.
+ */
     record Failed(ResourceKey placement, String why) implements Input {}
 }

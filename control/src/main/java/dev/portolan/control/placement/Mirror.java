@@ -4,6 +4,7 @@ import dev.portolan.model.access.RuleResolver;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.cluster.MemberCluster;
 import dev.portolan.model.placement.ClusterReplicas;
+import dev.portolan.model.control.SetAsideEvents;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PlacementQuota;
@@ -36,9 +37,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The loop's copy of what is stored, and the parts of it that are read as values of the model.
- * Objects that do not have the shape of the model are kept as objects and count for nothing; {@link
- * #faults()} says what is wrong with them. Mutable and for one thread.
+ * The scheduling loop's copy of the store, like an informer cache in Kubernetes. Member clusters, placements, policies and other scheduling inputs are also kept in parsed form. An object that fails to parse is left out of those indexes, and its error appears in {@link #faults()}.
+ * 
+ * <p>Not thread-safe. Returned maps and sets are live and must not be modified.
  */
 final class Mirror {
     private static final Duration RPO_OF_A_MISSING_POLICY = Duration.ofMinutes(5);
@@ -63,7 +64,9 @@ final class Mirror {
                             this::noteUnreadableBinding));
     private final Set<ResourceKey> setAside = new HashSet<>();
 
-    /** The faults of unreadable policies, by the name that Placements use for them. */
+    /**
+ * The errors of invalid policies, keyed by the name that Placements use in {@code spec.policy}.
+ */
     private final Map<String, String> policyFaults = new HashMap<>();
 
     private final Changes changes;
@@ -94,7 +97,9 @@ final class Mirror {
         revision = at;
     }
 
-    /** Takes a change in; false where it is known already, by the one order of revisions. */
+    /**
+ * Applies a watch event. Returns false if the cache is already at or beyond its revision.
+ */
     boolean take(WatchEvent event) {
         if (!event.revision().isAfter(revision)) {
             return false;
@@ -117,7 +122,9 @@ final class Mirror {
         }
     }
 
-    /** Returns the quota, or the policy with workload affinity, that {@link Surroundings} index. */
+    /**
+ * Returns the object if it is a quota or a policy with workload affinity. A change of either forces the {@code SchedulingView} to rebuild its indexes.
+ */
     private Optional<Record> ruleOf(ResourceKey key) {
         return Optional.ofNullable(policies.get(key))
                 .filter(policy -> Neighbourhood.terms(policy).findAny().isPresent())
@@ -158,7 +165,9 @@ final class Mirror {
         }
     }
 
-    /** Fails for a reservation that overflows, which would otherwise fail every decision. */
+    /**
+ * Parses a placement, and throws if its total reservation overflows. The overflow would otherwise fail every decision.
+ */
     private static Placement readPlacement(Document document) {
         Placement placement = Placement.read(document);
         var _ =
@@ -174,7 +183,7 @@ final class Mirror {
 
     private void put(ResourceKey key, Placement whole) {
         if (whole.status().conditions().stream()
-                .anyMatch(condition -> SetAsideReports.REASON.equals(condition.reason()))) {
+                .anyMatch(condition -> SetAsideEvents.REASON.equals(condition.reason()))) {
             setAside.add(key);
         }
         Placement placement = economy.inBrief(whole);
@@ -225,7 +234,9 @@ final class Mirror {
                 || type.equals(ResourceType.CLUSTER_PLACEMENT_POLICIES);
     }
 
-    /** The revision up to which changes are taken in. */
+    /**
+ * Returns the store revision that the cache reflects.
+ */
     Revision revision() {
         return revision;
     }
@@ -238,7 +249,9 @@ final class Mirror {
         return objects.values();
     }
 
-    /** The objects of a type in a namespace, in the order of their names. */
+    /**
+ * Returns the objects of a type in a namespace, sorted by name.
+ */
     List<Document> list(ResourceType type, Namespace namespace) {
         List<Document> found = new ArrayList<>();
         for (StoredObject object : objects.tailMap(new ResourceKey(type, namespace, "")).values()) {
@@ -254,17 +267,23 @@ final class Mirror {
         return members;
     }
 
-    /** As {@link Economy#inBrief(Placement)} has them. */
+    /**
+ * Returns all placements, in the reduced form of {@link Economy#inBrief(Placement)}.
+ */
     Map<ResourceKey, Placement> placements() {
         return placements;
     }
 
-    /** The placements that lack replicas. */
+    /**
+ * Returns the keys of the placements that have unplaced replicas.
+ */
     Set<ResourceKey> unplaced() {
         return unplaced;
     }
 
-    /** The placements with pods that no node takes. */
+    /**
+ * Returns the placements whose pods a member keeps pending or refuses to create.
+ */
     Collection<Placement> pending() {
         return pending.values();
     }
@@ -284,12 +303,16 @@ final class Mirror {
         return matcher;
     }
 
-    /** Returns true if the stored Placement has the condition of {@link SetAsideReports}. */
+    /**
+ * Returns true if the stored Placement has a condition with the reason {@code SetAside}: the loop could not schedule it.
+ */
     boolean isSetAside(ResourceKey placement) {
         return setAside.contains(placement);
     }
 
-    /** Returns the fault of a Placement, or of the policy that made it, if either is unreadable. */
+    /**
+ * Returns the parse error of a Placement or of its policy, if there is one.
+ */
     Optional<String> faultOf(ResourceKey placement) {
         if (faults.containsKey(placement)) {
             return Optional.of(placement + " is invalid: " + faults.get(placement));
@@ -356,7 +379,9 @@ final class Mirror {
                 .orElse(RPO_OF_A_MISSING_POLICY);
     }
 
-    /** What is wrong with objects that cannot be read. */
+    /**
+ * Returns the error message of each object that failed to parse.
+ */
     Map<ResourceKey, String> faults() {
         return faults;
     }

@@ -25,22 +25,22 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Which placed workloads have to do with which others, by the (anti-)affinity of the policies that
- * placed them. Costs next to nothing where no policy has any, else time that grows with the
- * placements of the namespaces that its terms look at. Mutable and for one thread, as the {@link
- * FleetAssembler} is.
+ * An index of placed workloads for evaluating workload affinity and anti-affinity, the multi-cluster counterpart of inter-pod affinity. The index stays empty if no policy has such terms. Otherwise a lookup scans the placements in the namespaces that the terms target. Not thread-safe.
  */
 final class Neighbourhood {
     private final Map<String, PlacementPolicy> policies = new HashMap<>();
     private final Function<ResourceKey, Map<String, String>> labels;
     private final Map<Namespace, Map<ResourceKey, Placement>> placed = new TreeMap<>();
 
-    /** Placements whose required terms look at a namespace. */
+    /**
+ * For each namespace, the placements whose required terms target it.
+ */
     private final Map<Namespace, Set<ResourceKey>> bound = new HashMap<>();
 
     /**
-     * @param labels of the workload that a placement is of
-     */
+ * Creates an empty index.
+ * @param labels returns a workload's labels, given its placement key
+ */
     Neighbourhood(
             Collection<PlacementPolicy> policies,
             Function<ResourceKey, Map<String, String>> labels) {
@@ -52,12 +52,16 @@ final class Neighbourhood {
         }
     }
 
-    /** Whether no policy has anything to say about other workloads. */
+    /**
+ * Returns true if no policy has affinity or anti-affinity terms.
+ */
     boolean isIdle() {
         return policies.isEmpty();
     }
 
-    /** Adds a placement, or puts it in place of the one of its key. */
+    /**
+ * Adds or replaces a placement. Objects without pods are ignored.
+ */
     void put(Placement placement) {
         if (isIdle() || placement.spec().request().pods() == 0) {
             return;
@@ -69,7 +73,9 @@ final class Neighbourhood {
                         bound.computeIfAbsent(namespace, seen -> new TreeSet<>()).add(key));
     }
 
-    /** Takes out a placement that was put so. */
+    /**
+ * Removes a placement, which must be the version that was added.
+ */
     void remove(Placement placement) {
         ResourceKey key = placement.key();
         Optional.ofNullable(placed.get(key.namespace())).ifPresent(there -> there.remove(key));
@@ -79,13 +85,17 @@ final class Neighbourhood {
                                 .ifPresent(there -> there.remove(key)));
     }
 
-    /** The namespaces that a placement's required terms look at. */
+    /**
+ * Returns the namespaces that a placement's required terms target.
+ */
     private Stream<Namespace> lookedAt(Placement placement) {
         return Stream.concat(together(placement).stream(), apart(placement).stream())
                 .flatMap(term -> term.namespacesFrom(placement.namespace()).stream());
     }
 
-    /** Whom a decision on a workload has to heed, in the order of their names. */
+    /**
+ * Returns the placed workloads that match the policy's terms or have required anti-affinity to the given workload, sorted by key.
+ */
     List<Neighbour> of(Workload workload, PlacementPolicy policy) {
         if (isIdle() || workload.request().pods() == 0) {
             return List.of();
@@ -117,7 +127,9 @@ final class Neighbourhood {
         return neighbours;
     }
 
-    /** Whether a workload must be with one that runs nowhere, and is not the first of its kind. */
+    /**
+ * Returns true if a required affinity term matches no placed workload. A term that matches the workload itself is exempt, so that the first of a group can start.
+ */
     boolean isMissed(Workload workload, PlacementPolicy policy) {
         ResourceKey self = Placement.key(workload.ref());
         return workload.request().pods() > 0
@@ -129,11 +141,9 @@ final class Neighbourhood {
     }
 
     /**
-     * The placements that may have to change with that of a workload: those that must be with it or
-     * away from it, and those that it keeps away.
-     *
-     * @param known the workload's labels; empty where nobody knows them any more
-     */
+ * Returns the placements to reschedule when a workload changes: those whose required terms match it, and those that its required anti-affinity matches.
+ * @param known the workload's labels; if empty, every term that targets its namespace is assumed to match
+ */
     Set<ResourceKey> concernedBy(ResourceKey moved, Optional<Map<String, String>> known) {
         Set<ResourceKey> concerned = new TreeSet<>();
         for (Placement other : boundTo(moved.namespace())) {
@@ -151,7 +161,9 @@ final class Neighbourhood {
         return concerned;
     }
 
-    /** Those that must be where a workload is, and those that must be where they are. */
+    /**
+ * Returns the placements with direct or transitive required affinity to a workload. This detects affinity cycles, so the search is skipped if the workload has no required affinity itself.
+ */
     private Set<ResourceKey> followers(Workload workload, PlacementPolicy policy) {
         Set<ResourceKey> followers = new HashSet<>();
         if (policy.spec().workloadAffinity().required().isEmpty()) {
@@ -174,7 +186,9 @@ final class Neighbourhood {
         return followers;
     }
 
-    /** The others that a term of a workload's policy is about. */
+    /**
+ * Returns the placements, other than {@code self}, that a term matches.
+ */
     private Map<ResourceKey, Placement> meant(WorkloadTerm term, ResourceKey self) {
         List<Namespace> seen = term.namespacesFrom(self.namespace());
         Collection<Namespace> namespaces =
@@ -191,7 +205,9 @@ final class Neighbourhood {
         return meant;
     }
 
-    /** The placements whose required terms look at a namespace. */
+    /**
+ * Returns the placements whose required terms target a namespace.
+ */
     private List<Placement> boundTo(Namespace namespace) {
         return Stream.of(namespace, WorkloadTerm.EVERY_NAMESPACE)
                 .flatMap(seen -> bound.getOrDefault(seen, Set.of()).stream())

@@ -1,6 +1,6 @@
 package dev.portolan.control.placement;
 
-import dev.portolan.control.placement.Selection.Selected;
+import dev.portolan.control.placement.Workloads.Selected;
 import dev.portolan.model.placement.PlacementPlugin;
 import dev.portolan.model.placement.PluginOpinion;
 import dev.portolan.model.policy.PluginRule;
@@ -20,9 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What plug-ins have said about workloads. They are asked before a decision whose policy names
- * them, and again when an answer is old or was on another template; where there is none, the last
- * one counts. Mutable and for one thread.
+ * Caches the responses of external placement plugins for each workload. A plugin is called before a decision if its response is missing, expired, or for another revision of the template. If the call fails, the previous scores remain in use. Not thread-safe.
  */
 final class Opinions {
     static final Duration FRESH = Duration.ofMinutes(1);
@@ -34,7 +32,9 @@ final class Opinions {
 
     private record Asked(ResourceKey placement, String plugin) {}
 
-    /** Nobody will answer what has been asked. */
+    /**
+ * Stops waiting for the calls in flight. Called when the leadership changes.
+ */
     void forgetQuestions() {
         asked.clear();
     }
@@ -43,14 +43,18 @@ final class Opinions {
         known.remove(placement);
     }
 
-    /** What was said on a workload, one for each plug-in, in the order of their names. */
+    /**
+ * Returns the latest response of each plugin for a workload, sorted by plugin name.
+ */
     List<PluginOpinion> of(ResourceKey placement) {
         return known.getOrDefault(placement, Map.of()).values().stream()
                 .map(Known::opinion)
                 .toList();
     }
 
-    /** As they were when a decision was made. */
+    /**
+ * Loads the responses that were stored with a past decision, in order to replay it.
+ */
     void recall(ResourceKey placement, List<PluginOpinion> opinions) {
         opinions.forEach(opinion -> put(placement, Revision.ZERO, opinion.at(), opinion));
     }
@@ -81,13 +85,17 @@ final class Opinions {
                 .put(opinion.plugin(), new Known(template, now, opinion));
     }
 
-    /** Whether an answer is still to come that a decision has to wait for. */
+    /**
+ * Returns true if the workload's decision must wait for a plugin to respond.
+ */
     boolean isAwaited(ResourceKey placement, Selected one) {
         return one.policy().spec().plugins().stream()
                 .anyMatch(rule -> asked.contains(new Asked(placement, rule.name())));
     }
 
-    /** Whom to ask before a workload can be decided on. */
+    /**
+ * Returns the plugin calls that a decision needs, and marks them as in flight. An unknown plugin is recorded as a failed response.
+ */
     List<Effect.Ask> missing(ResourceKey placement, Selected one, Mirror mirror, Instant now) {
         List<Effect.Ask> questions = new ArrayList<>();
         for (PluginRule rule : one.policy().spec().plugins()) {
@@ -115,7 +123,7 @@ final class Opinions {
                             PluginOpinion.none(
                                     rule.name(),
                                     now,
-                                    "there is no PlacementPlugin " + rule.name()));
+                                    "PlacementPlugin " + rule.name() + " is missing or invalid"));
                 }
             }
         }

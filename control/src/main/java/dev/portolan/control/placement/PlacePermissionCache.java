@@ -13,11 +13,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Caches the clusters that each policy may use in each namespace. Mutable and for one thread. */
+/**
+ * Caches the RBAC result that limits a policy: the member clusters on which its author has the {@code place} verb, for each namespace. Not thread-safe.
+ */
 final class PlacePermissionCache {
     /**
-     * Kinds that grant or limit rights. A policy of an unknown author gets no new copies of them.
-     */
+ * Kinds that grant permissions or set limits. A namespaced policy without a recorded author may not propagate them to new clusters.
+ */
     private static final Set<String> PRIVILEGED_KINDS =
             Set.of("Role", "RoleBinding", "ResourceQuota", "LimitRange");
 
@@ -59,7 +61,7 @@ final class PlacePermissionCache {
                 object.kind().equals("Namespace")
                         ? Namespace.of(object.name())
                         : object.namespace();
-        PolicyAuthor author = authors.get(PolicyReports.keyOf(policy));
+        PolicyAuthor author = authors.get(PolicyMatcher.keyOf(policy));
         if (author == null) {
             boolean privileged = namespace.isSystem() || PRIVILEGED_KINDS.contains(object.kind());
             return privileged && !policy.namespace().isNone()

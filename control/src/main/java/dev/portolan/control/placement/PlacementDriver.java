@@ -35,9 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs the placing loop on one virtual thread, fed by a watch of the store, and answers previews
- * from the same copy. Every node runs one; only the leader's decides. Starts over from a fresh list
- * when the watch is lost.
+ * Runs the {@link PlacementLoop} on one virtual thread, feeds it by listing and watching the store, and serves dry runs from its cache. Every control node runs a driver, but only the leader's schedules. If the watch is lost, a new session starts with a fresh list and a fresh loop. Thread-safe.
  */
 public final class PlacementDriver implements PlacementPreview, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementDriver.class);
@@ -56,11 +54,12 @@ public final class PlacementDriver implements PlacementPreview, AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
 
-    /** Comes from other threads to the loop's. */
+    /**
+ * A message from another thread to the loop's thread.
+ */
     private sealed interface Message {
         record Events(int session, List<WatchEvent> events) implements Message {}
 
-        /** What became of an effect. */
         record Outcome(int session, Input input) implements Message {}
 
         record WatchLost(int session, StoreException reason) implements Message {}
@@ -86,10 +85,11 @@ public final class PlacementDriver implements PlacementPreview, AutoCloseable {
         this.thread = Thread.ofVirtual().name("placement-loop").unstarted(this::run);
     }
 
-    /** Starts the loop; once. */
+    /**
+ * Starts the loop's thread. May be called only once.
+ */
     public void start() {
-        // A nudge that finds the queue full is not missed: the loop looks at the leadership before
-        // each message.
+        // Dropping this wake-up is safe, because the loop checks the leadership before every step.
         leadership.onChange(() -> {
             if (!queue.offer(new Message.LeadershipChanged())) {
                 LOG.debug("event=leadership_nudge_dropped");
@@ -113,9 +113,7 @@ public final class PlacementDriver implements PlacementPreview, AutoCloseable {
             answer.cancel(false);
             throw new StoreException(
                     StoreException.Reason.UNAVAILABLE,
-                    "the placing loop has not answered within "
-                            + PREVIEW_PATIENCE.toSeconds()
-                            + " s",
+                    "the scheduling loop did not respond within " + PREVIEW_PATIENCE.toSeconds() + " s",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -123,7 +121,9 @@ public final class PlacementDriver implements PlacementPreview, AutoCloseable {
         }
     }
 
-    /** Ends the loop; decisions under way are finished or left to the next leader. */
+    /**
+ * Stops the loop. Commits in flight either complete or are left to the next leader.
+ */
     @Override
     public void close() {
         closed = true;
@@ -162,7 +162,9 @@ public final class PlacementDriver implements PlacementPreview, AutoCloseable {
         }
     }
 
-    /** From a list to the end of its watch. */
+    /**
+ * Lists the store, then runs a new loop until the watch fails or the driver is closed.
+ */
     private void session(int session) throws InterruptedException {
         PlacementLoop loop = new PlacementLoop(decider);
         Revision revision = store.revision();
@@ -192,7 +194,9 @@ public final class PlacementDriver implements PlacementPreview, AutoCloseable {
         }
     }
 
-    /** Takes what has come, as far as it is there, and lets the loop make one step with it. */
+    /**
+ * Drains the queued messages into one step of the loop, starts its effects, and serves a round of previews.
+ */
     private final class Turn {
         private final int session;
         private final PlacementLoop loop;
@@ -228,7 +232,9 @@ public final class PlacementDriver implements PlacementPreview, AutoCloseable {
             previews.nextRound().forEach(preview -> answer(loop, preview));
         }
 
-        /** What belongs to an earlier session says nothing to this one. */
+        /**
+ * Converts a message into an input or a preview request. Messages of earlier sessions are ignored.
+ */
         private void sort(Message message) {
             switch (message) {
                 case Message.Events events -> {
@@ -269,7 +275,7 @@ public final class PlacementDriver implements PlacementPreview, AutoCloseable {
         try {
             if (!queue.offer(message, PREVIEW_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new StoreException(
-                        StoreException.Reason.UNAVAILABLE, "the placing loop does not keep up");
+                        StoreException.Reason.UNAVAILABLE, "the scheduling loop is overloaded; try again later");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -277,7 +283,9 @@ public final class PlacementDriver implements PlacementPreview, AutoCloseable {
         }
     }
 
-    /** Waits while the loop is behind; the store closes a watch that waits too long. */
+    /**
+ * Blocks while the queue is full. The store closes a watch whose listener blocks for too long.
+ */
     private void deliver(Message message) {
         try {
             while (!closed && !queue.offer(message, BACK_OFF.toMillis(), TimeUnit.MILLISECONDS)) {

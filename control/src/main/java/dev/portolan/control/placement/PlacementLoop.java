@@ -24,21 +24,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The placing loop as a machine of steps: an input and the time go in, effects and a wake-up come
- * out. It does no I/O and knows no clock, and the same inputs give the same effects. It keeps one
- * Placement for every object that a policy selects, and decides again when something that matters
- * has changed (see {@link Triggers}), not when something has merely moved. Mutable and for one
- * thread.
- *
- * <p>A step takes its input into the {@link Mirror}, adds to the {@link Doubts} what that and the
- * time have made doubtful, sorts a batch of them by {@link Selection}, and lets {@link Decisions}
- * decide. While this node does not lead, inputs are taken in and nothing comes out.
+ * The controller that maintains one Placement for every object that a policy selects. The loop is a deterministic state machine without I/O or a clock: each step takes inputs and the current time, and returns effects and a wake-up time. The same code therefore runs in production, in simulations and for what-if queries.
+ * 
+ * <p>A step applies its inputs to the {@link Mirror}, adds the affected and overdue placements to the {@link Doubts}, matches a batch of them to policies with the {@link Selection}, and passes the batch to the {@link Decisions}. On a follower node, a step updates the cache but produces no effects.
+ * 
+ * <p>Not thread-safe.
  */
 public final class PlacementLoop {
     /**
-     * The most decisions that are under way at once, and so the most of one step; what is left is
-     * done when some of them are answered.
-     */
+ * Limits the decisions in flight, and therefore the size of a batch. Further work stays queued until commits complete.
+ */
     static final int MOST_UNDER_WAY = 512;
 
     private final Changes changes = new Changes();
@@ -62,7 +57,9 @@ public final class PlacementLoop {
                 new Decisions(decider, mirror, workloads, underWay, surroundings, doubts, setAside);
     }
 
-    /** Takes inputs in, in their order, and says what follows from them. */
+    /**
+ * Applies the inputs in order, schedules at most one batch, and returns the effects to execute.
+ */
     public Step step(List<Input> inputs, Instant now) {
         inputs.forEach(input -> takeIn(input, now));
         if (term.isEmpty()) {
@@ -99,7 +96,9 @@ public final class PlacementLoop {
         return new Step(effects, wakeAt);
     }
 
-    /** Where a manifest would go now; changes nothing. */
+    /**
+ * Schedules a manifest as a dry run, without changing any state.
+ */
     PlacementPreview.Answer preview(Document manifest, Instant now) {
         Optional<PlacementPolicy> policy = mirror.matcher().match(manifest);
         return policy.isEmpty()
@@ -108,7 +107,9 @@ public final class PlacementLoop {
                         decisions.preview(mirror.reader().read(manifest), policy.get(), now));
     }
 
-    /** The revision up to which changes are taken in. */
+    /**
+ * Returns the store revision that the loop's cache reflects.
+ */
     Revision revision() {
         return mirror.revision();
     }
@@ -179,7 +180,8 @@ public final class PlacementLoop {
         switch (answered.outcome()) {
             case PlanCommitter.Committed committed -> {
                 retries.done(key);
-                // The watch can outrun the answer, so the next decision may be in flight already.
+                // The watch event can arrive before the commit result, so the in-flight entry may
+                // already belong to the next decision.
                 if (underWay.contains(key)
                         && mirror.get(key)
                                 .filter(object -> !committed.revision().isAfter(object.revision()))
@@ -212,7 +214,9 @@ public final class PlacementLoop {
         retries.later(placement, owes, now);
     }
 
-    /** What people are told once a decision is in force. */
+    /**
+ * Returns the event to record if the input reports a successful commit.
+ */
     private static Optional<Effect> told(Input input) {
         return input instanceof Input.Answered answered
                         && answered.outcome() instanceof PlanCommitter.Committed
@@ -221,8 +225,8 @@ public final class PlacementLoop {
     }
 
     /**
-     * @return whether there is more to decide at once
-     */
+ * Schedules the next batch and appends its effects. Returns true if another batch can start immediately.
+ */
     private boolean decideBatch(
             Term leader, PolicyMatcher matcher, Instant now, List<Effect> effects) {
         int room = MOST_UNDER_WAY - underWay.size();
@@ -259,8 +263,10 @@ public final class PlacementLoop {
         return !full && doubts.hasReady();
     }
 
-    /** Asks plug-ins; those that wait for an answer are decided on when it has come. */
-    private List<Effect> questions(Map<ResourceKey, Selection.Selected> selected, Instant now) {
+    /**
+ * Returns the plugin calls that a batch needs, and removes the workloads that await a response from it. The response queues them again.
+ */
+    private List<Effect> questions(Map<ResourceKey, Workloads.Selected> selected, Instant now) {
         Opinions opinions = workloads.opinions();
         List<Effect> questions = new ArrayList<>();
         selected.forEach((key, one) -> questions.addAll(opinions.missing(key, one, mirror, now)));
@@ -269,9 +275,8 @@ public final class PlacementLoop {
     }
 
     /**
-     * Returns the time that a placement stays on a lost member. Every step asks for each such
-     * placement, outside the fair queue.
-     */
+ * Returns the time that a placement may stay on an unreachable member. Must be cheap: every step calls it for each such placement, outside the fair queue.
+ */
     private Optional<Duration> tolerated(ResourceKey key, PolicyMatcher matcher) {
         return mirror.placement(key)
                 .flatMap(matcher::policyOf)

@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The order of a batch of decisions: workloads with volumes first, then called services before
- * their callers, so that each knows where what it calls is; objects without pods last. Otherwise
- * what needs most comes first, since it has the least choice. Circles are cut where they are
- * entered. Pure.
+ * Orders the workloads of a batch for scheduling. Workloads with volumes come first and objects without pods last. In between, a service's backends precede its callers, so that callers can be placed near them; a call cycle is broken where the depth-first search enters it. Otherwise the largest CPU request goes first, because it has the fewest options. Pure.
  */
 final class PlacementOrder {
     private final Map<ResourceKey, Workload> batch = new LinkedHashMap<>();

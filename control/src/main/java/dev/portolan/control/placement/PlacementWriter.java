@@ -23,18 +23,20 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * From a plan to the Placement object: the decision is the loop's, what the members report in its
- * status is kept. Pure.
+ * Builds the Placement object that records a scheduling decision. The status that member clusters have reported is preserved. Pure.
  */
 final class PlacementWriter {
-    /** What follows is no part of the decision: who makes room for what found none. */
+    /**
+ * Introduces the list of preemption victims in {@code status.reason}. The list is ignored when reasons are compared.
+ */
     static final String GIVES_WAY = "; makes room: ";
 
     private PlacementWriter() {}
 
     /**
-     * @param turn how many decisions were made on the same revision before it
-     */
+ * Returns the spec for a plan.
+ * @param turn the number of earlier decisions that were based on the same revision
+ */
     static Placement.Spec spec(Plan plan, Instant now, int turn) {
         Workload workload = plan.workload();
         return new Placement.Spec(
@@ -55,11 +57,9 @@ final class PlacementWriter {
     }
 
     /**
-     * Whether a plan says nothing new: the same decision on the same request. Scores drift with
-     * every measurement and are not a reason to write; what keeps replicas out is.
-     *
-     * @param nominated room that others make for it
-     */
+ * Returns true if a plan matches the stored placement and needs no commit. Scores are ignored, because they drift with every measurement. The reason is compared only if replicas are unplaced.
+ * @param nominated the capacity that preemption is freeing for this workload
+ */
     static boolean isUnchanged(Placement current, Plan plan, List<ClusterReplicas> nominated) {
         Placement.Spec now = current.spec();
         Placement.Spec next = spec(plan, now.madeAt(), now.turn());
@@ -76,14 +76,18 @@ final class PlacementWriter {
                 && (plan.unplaced() == 0 || isSameReason(plan, current));
     }
 
-    /** That others use more or less of a quota is nothing new while it leaves the same room. */
+    /**
+ * Compares reasons without the victims and without other workloads' quota usage, which can change while the outcome stays the same.
+ */
     private static boolean isSameReason(Plan plan, Placement current) {
         String before = current.status().reason().replaceFirst(GIVES_WAY + ".*", "");
         return plan.reason().equals(before)
                 || QuotaLimit.withoutUse(plan.reason()).equals(QuotaLimit.withoutUse(before));
     }
 
-    /** A placement as it is to be, and the object that says so. */
+    /**
+ * A new version of a placement, both as a model value and as the document to store.
+ */
     record Written(Placement placement, Document content) {}
 
     static Written write(
@@ -128,11 +132,13 @@ final class PlacementWriter {
         } else {
             status.putPOJO("nominated", nominated);
         }
-        // As bytes, since values of the model in it are no JSON for those who look inside.
+        // Serialize the tree, because readers cannot navigate into its POJO nodes.
         return new Written(next, Document.packed(Document.owning(root).toBytes()));
     }
 
-    /** The object of a placement that has given replicas up, which it lacks from now on. */
+    /**
+ * Returns the placement after preemption. The evicted replicas count as unplaced.
+ */
     static Written giveWay(
             StoredObject stored,
             List<ClusterReplicas> left,
@@ -199,7 +205,9 @@ final class PlacementWriter {
         return new Written(Placement.read(content), content);
     }
 
-    /** The object of a placement of which replicas have moved. */
+    /**
+ * Returns the placement after a rebalance has moved replicas.
+ */
     static Written moved(
             StoredObject stored, List<ClusterReplicas> clusters, String reason, Instant now) {
         Placement.Status before = Placement.read(stored.content()).status();
@@ -219,9 +227,8 @@ final class PlacementWriter {
     }
 
     /**
-     * That no decider has decided it is told by its being based on nothing: the loop looks at it
-     * again, and writes its own reasons.
-     */
+ * Sets an assignment that did not come from the scheduler. Removing {@code basedOn} makes the loop's next decision rewrite the placement with its own explanation.
+ */
     private static void spec(ObjectNode root, List<ClusterReplicas> clusters) {
         ObjectNode spec = root.withObject("/spec");
         spec.remove("basedOn");

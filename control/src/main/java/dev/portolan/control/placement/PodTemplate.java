@@ -12,11 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The pods that a workload asks for, as its manifest has them: a view of the manifest, read on
- * demand.
- *
- * @param metadata of the pod template
- * @param spec of the pod template
+ * A view of the pod template in a workload's manifest. Fields are read on demand.
  */
 record PodTemplate(JsonNode metadata, JsonNode spec) {
     private static final String[] DIRECT = {"spec", "template"};
@@ -30,12 +26,16 @@ record PodTemplate(JsonNode metadata, JsonNode spec) {
                     "batch/Job", DIRECT,
                     "batch/CronJob", IN_JOB);
 
-    /** Whether objects of this kind are workloads. */
+    /**
+ * Returns true if the object is of a built-in kind that has a pod template.
+ */
     static boolean isIn(Document object) {
         return PATHS.containsKey(groupKind(object));
     }
 
-    /** The template of a workload; an empty one where the manifest has none. */
+    /**
+ * Returns the pod template of a manifest, or an empty template if there is none.
+ */
     static PodTemplate of(Document workload) {
         String[] path = PATHS.get(groupKind(workload));
         JsonNode template = path == null ? MissingNode.getInstance() : workload.at(path);
@@ -50,17 +50,17 @@ record PodTemplate(JsonNode metadata, JsonNode spec) {
         return texts(metadata.path("labels"));
     }
 
-    /** Empty where the pods name none. */
+    /**
+ * Returns {@code priorityClassName}, or an empty string if it is not set.
+ */
     String priorityClass() {
         return spec.path("priorityClassName").asText();
     }
 
     /**
-     * What one pod requests.
-     *
-     * @throws dev.portolan.model.resource.DocumentException naming the container whose amount is
-     *     not a quantity
-     */
+ * Returns the resource requests of one pod.
+ * @throws dev.portolan.model.resource.DocumentException if a quantity is invalid; the message names the container
+ */
     ResourceVector request() {
         return PodRequest.of(spec);
     }

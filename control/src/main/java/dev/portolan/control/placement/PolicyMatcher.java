@@ -5,6 +5,8 @@ import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.policy.PolicyLimits;
 import dev.portolan.model.resource.Document;
 import dev.portolan.model.resource.Namespace;
+import dev.portolan.model.resource.ResourceKey;
+import dev.portolan.model.resource.ResourceType;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -16,8 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which policy is for an object: the highest priority; of equals one of the object's namespace
- * before one of the whole federation, then the first by name. Pure.
+ * Finds the placement policy that applies to an object. If several select it, the highest priority wins, then a namespaced policy over a cluster-scoped one, then the first by name. Immutable.
  */
 final class PolicyMatcher {
     private static final Comparator<PlacementPolicy> PRECEDENCE =
@@ -55,6 +56,10 @@ final class PolicyMatcher {
         return Optional.ofNullable(byDisplayName.get(placement.spec().policy()));
     }
 
+    /** Returns the key under which a policy is stored. */
+    static ResourceKey keyOf(PlacementPolicy policy) { return new ResourceKey(policy.namespace().isNone() ? ResourceType.CLUSTER_PLACEMENT_POLICIES : ResourceType.PLACEMENT_POLICIES, policy.namespace(), policy.name()); }
+
+    /** Returns the highest estimated CEL cost among a namespace's policies. */
     long highestExpressionCost(Namespace namespace) {
         return expressionCosts.getOrDefault(namespace, 0L);
     }

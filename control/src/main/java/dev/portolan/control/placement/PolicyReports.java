@@ -20,8 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What policies' statuses say: whether they can be read, and how many objects they are in force
- * for. Written at most once in a while, however many objects come and go.
+ * Maintains the status of placement policies: the {@code Accepted} condition and the number of selected objects. Updates are coalesced to at most one per second for each policy. Not thread-safe.
  */
 final class PolicyReports {
     static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -31,23 +30,20 @@ final class PolicyReports {
     private Optional<Instant> nextAt = Optional.empty();
     private boolean wanted;
 
-    static ResourceKey keyOf(PlacementPolicy policy) {
-        return new ResourceKey(
-                policy.namespace().isNone()
-                        ? ResourceType.CLUSTER_PLACEMENT_POLICIES
-                        : ResourceType.PLACEMENT_POLICIES,
-                policy.namespace(),
-                policy.name());
-    }
+    
 
-    /** A placement is under a policy from now on, or under none. */
+    /**
+ * Records the policy that now applies to a placement, or that none does.
+ */
     void selects(ResourceKey placement, Optional<ResourceKey> policy, Instant now) {
         policy.ifPresentOrElse(
                 key -> policyOf.put(placement, key), () -> policyOf.remove(placement));
         soon(now);
     }
 
-    /** Policies may have come or changed. */
+    /**
+ * Requests a report because a policy may have been added or changed.
+ */
     void later() {
         wanted = true;
     }
@@ -111,11 +107,8 @@ final class PolicyReports {
                                 : "Invalid",
                         fault.orElse(
                                 selected == 0
-                                        ? "no object matches, or other policies come first for all"
-                                                + " that do"
-                                        : "in force for "
-                                                + selected
-                                                + (selected == 1 ? " object" : " objects")),
+                                        ? "no object matches, or other policies take precedence for all matching objects"
+                                        : "applies to " + selected + (selected == 1 ? " object" : " objects")),
                         now);
         Document next =
                 policy.content()

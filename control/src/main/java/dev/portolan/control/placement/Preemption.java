@@ -1,6 +1,6 @@
 package dev.portolan.control.placement;
 
-import dev.portolan.control.placement.Selection.Selected;
+import dev.portolan.control.placement.Workloads.Selected;
 import dev.portolan.model.cluster.ClusterName;
 import dev.portolan.model.placement.ClusterReplicas;
 import dev.portolan.model.placement.Placement;
@@ -20,14 +20,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Finds who gives way to a workload that lacks room: as few replicas as are needed, of those that
- * matter least, and no more than their {@link Budgets}. Their room is nominated: it counts as taken
- * until the workload is placed there, which is when the members have ended the pods. What has
- * protected volumes never gives way, and nobody gives way to one of a set, of which the others may
- * find no room. For one thread.
+ * Selects lower-priority replicas to evict for a workload that does not fit (the preemptor). The search prefers few victims of the lowest priority, and respects {@link Budgets}. The freed capacity is nominated for the preemptor: no other workload gets it while the victims' pods terminate.
+ * 
+ * <p>Workloads with protected volumes are never victims. Gang members never preempt, because the rest of the gang might still not fit. Not thread-safe.
  */
 final class Preemption {
-    /** After that long the room that was promised is looked for anew. */
+    /**
+ * The age at which a nomination is dropped and victims are selected again.
+ */
     static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final int MOST_REPLICAS = 2_000;
@@ -39,15 +39,21 @@ final class Preemption {
     private final UnderWay underWay;
     private final Surroundings surroundings;
 
-    /** Who gets a moment of grace: members report ended pods and the room of them one by one. */
+    /**
+ * Briefly keeps a nomination that looks invalid, because members report terminated pods and free capacity separately.
+ */
     private final Waiting waiting;
 
-    /** Replicas that leave a cluster. */
+    /**
+ * Replicas of one placement to evict from one cluster.
+ */
     record Leave(Placement placement, ClusterName cluster, int replicas) {}
 
     /**
-     * @param nominated room for whom it is made
-     */
+ * The outcome of a search for victims.
+ * @param nominated the preemptor's additional replicas that will fit after the evictions
+ * @param leaves the new evictions; empty if an earlier nomination is kept
+ */
     record Relief(List<ClusterReplicas> nominated, List<Leave> leaves) {
         static final Relief NONE = new Relief(List.of(), List.of());
     }
@@ -68,9 +74,10 @@ final class Preemption {
     }
 
     /**
-     * @param key of a placement that is not under way
-     * @param plan what was decided on it without anybody giving way
-     */
+ * Returns the victims and the nomination for a workload. Both are empty if preemption is unnecessary, forbidden or of no use.
+ * @param key the preemptor's placement, which must not be in flight
+ * @param plan the scheduler's plan without preemption
+ */
     Relief find(ResourceKey key, Selected one, Plan plan, Instant now) {
         if (plan.unplaced() == 0) {
             waiting.remove(key);
@@ -104,9 +111,8 @@ final class Preemption {
     }
 
     /**
-     * Whether the room that was promised is there once all pods have ended that are to. It is not
-     * where those who were to give way have not: their decision may have been refused or lost.
-     */
+ * Returns true if the nominated replicas will fit once all terminating pods are gone. They may not if a victim's commit was refused or lost.
+ */
     private boolean isComing(
             ResourceKey key, Selected one, Plan plan, Placement promised, Instant now) {
         int nominated =
@@ -166,7 +172,9 @@ final class Preemption {
                 .orElse(List.of());
     }
 
-    /** The shortest beginning of the candidates that does as well as all of them. */
+    /**
+ * Finds, by binary search, the shortest prefix of the candidates that helps as much as evicting all of them.
+ */
     private List<Leave> fewest(Selected one, List<Leave> candidates, int possible, Instant now) {
         int tooFew = 0;
         int enough = candidates.size();
@@ -181,7 +189,9 @@ final class Preemption {
         return candidates.subList(0, enough);
     }
 
-    /** Lets those stay that are not needed after all, first of those that matter most. */
+    /**
+ * Drops victims that turn out to be unnecessary, starting with the highest priority.
+ */
     private List<Leave> spare(Selected one, List<Leave> replicas, int possible, Instant now) {
         Map<Object, Leave> groups = new LinkedHashMap<>();
         for (Leave leave : replicas) {

@@ -6,16 +6,16 @@ import dev.portolan.model.resource.Document;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a workload's shares into the smallest parts that preemption can take. Pure. */
+/**
+ * Splits a workload's replicas in each cluster into the smallest groups that preemption can evict. Pure.
+ */
 final class PreemptionUnits {
     private PreemptionUnits() {}
 
     /**
-     * Returns single replicas, or whole shares for a Job or CronJob, whose copies are not scaled. A
-     * StatefulSet that deletes claims on a scale-down has no units.
-     *
-     * @param budget the most replicas in all units together
-     */
+ * Returns one unit per replica, or one per cluster for a Job or CronJob, which is not scaled. A StatefulSet that deletes claims on a scale-down has no units.
+ * @param budget the maximum number of replicas in all units together
+ */
     static List<ClusterReplicas> of(Document template, List<ClusterReplicas> shares, int budget) {
         if (template.text("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled")
                 .equals("Delete")) {

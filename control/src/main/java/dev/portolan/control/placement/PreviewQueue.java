@@ -13,13 +13,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves previews one for each namespace at a time. They run on the placement loop's thread, and
- * every ProtectedApplication asks for one regularly, at no user's cost. For one thread.
+ * A queue of scheduling dry runs (previews) that serves namespaces round-robin. Fairness matters because previews run on the scheduling loop's thread, and every ProtectedApplication requests one periodically without any user being charged for it. Not thread-safe.
  */
 final class PreviewQueue {
     private final Map<Namespace, Deque<Preview>> queues = new LinkedHashMap<>();
 
-    /** A request. Its caller cancels {@code answer} when it stops waiting. */
+    /**
+ * A manifest to preview. The caller cancels {@code result} when it stops waiting.
+ */
     record Preview(Document manifest, CompletableFuture<PlacementPreview.Answer> answer) {}
 
     void add(Preview preview) {

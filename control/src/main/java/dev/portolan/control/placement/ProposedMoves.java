@@ -19,8 +19,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Lays the whole federation before a proposer of moves. What must be with others or away from them,
- * belongs to a set, or is not to be disturbed by its policy stays where it is.
+ * Builds the input of the rebalancing algorithm from a snapshot of the store, and returns the proposed moves. Only movable workloads are offered. This excludes gangs, workloads with affinity relations, pinned volumes or a pending nomination, and those whose policy sets {@code avoidDisruption}.
  */
 public final class ProposedMoves implements RebalanceAdvice {
     private final MoveProposer proposer;

@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the statuses of quotas say: how much is used. Written at most once in a while, however many
- * placements come and go. Mutable and for one thread.
+ * Writes the current usage to the status of each PlacementQuota. Updates are coalesced to at most one per second for each quota. Not thread-safe.
  */
 final class QuotaReports {
     static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -23,7 +22,9 @@ final class QuotaReports {
     private Optional<Instant> nextAt = Optional.empty();
     private boolean wanted = true;
 
-    /** An object has changed. */
+    /**
+ * Requests a report if objects of this type affect quota usage.
+ */
     void note(ResourceType type) {
         wanted |=
                 type.equals(ResourceType.PLACEMENTS)
@@ -31,7 +32,9 @@ final class QuotaReports {
                         || type.equals(ResourceType.MEMBER_CLUSTERS);
     }
 
-    /** Statuses are due again, whatever has changed. */
+    /**
+ * Requests a report unconditionally.
+ */
     void everything() {
         wanted = true;
     }

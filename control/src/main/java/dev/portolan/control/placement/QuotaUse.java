@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What placements have reserved in the namespaces that have quotas. Mutable and for one thread:
- * each decision that is added is seen by the next.
+ * Sums the resources that placements reserve in each namespace that has a PlacementQuota. Updates are incremental, so each decision sees the previous one. Not thread-safe.
  */
 final class QuotaUse {
     private final Collection<MemberCluster> members;
@@ -36,7 +35,9 @@ final class QuotaUse {
         }
     }
 
-    /** Adds a placement, or puts it in place of the one of its key. */
+    /**
+ * Adds or replaces a placement.
+ */
     void put(Placement placement) {
         if (!quotas.containsKey(placement.namespace())) {
             return;
@@ -48,7 +49,9 @@ final class QuotaUse {
         ofNamespace.add(placement);
     }
 
-    /** Takes a placement out, if it is there. */
+    /**
+ * Removes a placement, if it is tracked.
+ */
     void remove(ResourceKey key) {
         Placement before = placements.remove(key);
         if (before != null) {
@@ -57,7 +60,9 @@ final class QuotaUse {
         }
     }
 
-    /** The limits that a workload meets. */
+    /**
+ * Returns the quota limits that apply to a workload, with their current usage.
+ */
     List<QuotaLimit> limitsFor(Workload workload) {
         List<PlacementQuota> holding = quotas.getOrDefault(workload.ref().namespace(), List.of());
         if (holding.isEmpty() || workload.request().pods() == 0) {
@@ -71,7 +76,9 @@ final class QuotaUse {
                 .toList();
     }
 
-    /** How a quota stands. */
+    /**
+ * Returns the status to publish for a quota.
+ */
     PlacementQuota.Status status(PlacementQuota quota) {
         return quota.status(members, reserved(quota.namespace()));
     }

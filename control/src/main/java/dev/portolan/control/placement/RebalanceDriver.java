@@ -37,9 +37,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Carries out what {@link Rebalance} objects ask for, on the node that leads: looks once a second
- * what comes next of each. A move is a decision like any other: checked against the room at its
- * commit, told as an event, kept in the placement's history.
+ * The controller for {@link Rebalance} objects. On the leader, it polls them once per second and commits the next wave of moves. Like any scheduling decision, a move is checked against capacity at commit, recorded as an event, and added to the placement's history.
  */
 public final class RebalanceDriver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceDriver.class);
@@ -191,7 +189,7 @@ public final class RebalanceDriver implements AutoCloseable {
         }
         reason.setLength(reason.length() - 1);
         if (shares.values().stream().anyMatch(replicas -> replicas < 0)) {
-            return; // decided otherwise meanwhile
+            return; // The placement changed after the moves were proposed.
         }
         List<ClusterReplicas> clusters =
                 shares.entrySet().stream()

@@ -19,27 +19,26 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What comes next of a {@link Rebalance}, from its status and the placements alone, so that a new
- * leader goes on where the last one was. Pure.
+ * Computes the next transition of a {@link Rebalance}. Moves happen in waves, and each wave waits until the previous one is ready. All progress is in the object's status, so a new leader resumes where the previous one stopped. Pure.
  */
 final class RebalanceSteps {
-    /** What was moved has to be ready after that long. */
+    /**
+ * The rebalance stops if moved workloads are not ready within this time.
+ */
     static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private RebalanceSteps() {}
 
     /**
-     * @param moves to be made now
-     * @param status to be written before them
-     */
+ * A status to write, and the moves to commit after that write succeeds.
+ */
     record Next(List<Move> moves, Status status) {}
 
     /**
-     * Empty where there is nothing to do.
-     *
-     * @param placements by namespace/name
-     * @param advice asked only where it is time for a wave
-     */
+ * Returns the next transition, or empty if there is nothing to do yet.
+ * @param placements looks up a placement by "namespace/name"
+ * @param advice proposes moves; called only when a wave is due
+ */
     static Optional<Next> of(
             Rebalance rebalance,
             Function<String, Optional<Placement>> placements,
@@ -66,10 +65,7 @@ final class RebalanceSteps {
                                 end(
                                         status,
                                         Phase.Stopped,
-                                        "after "
-                                                + PATIENCE.toMinutes()
-                                                + " minutes not ready where they were moved to: "
-                                                + String.join(", ", open),
+                                        "moved workloads are not ready after " + PATIENCE.toMinutes() + " minutes: " + String.join(", ", open),
                                         now));
             }
             case Done, Stopped ->
@@ -84,9 +80,9 @@ final class RebalanceSteps {
     private static Next wave(
             Rebalance.Spec spec, Status status, Function<Budget, Proposal> advice, Instant now) {
         if (status.waves() >= spec.waves()) {
-            return end(status, Phase.Done, "as many waves as it may have", now);
+            return end(status, Phase.Done, "reached the limit of spec.waves", now);
         }
-        // The first may be worth it only for those after it.
+        // Plan all remaining waves, because the first may pay off only through later ones.
         List<List<Move>> waves =
                 advice.apply(new Budget(spec.replicas(), spec.waves() - status.waves())).waves();
         if (waves.isEmpty()) {

@@ -1,6 +1,6 @@
 package dev.portolan.control.placement;
 
-import dev.portolan.control.placement.Selection.Selected;
+import dev.portolan.control.placement.Workloads.Selected;
 import dev.portolan.control.state.FederationState;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.PlacementDecider;
@@ -26,8 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Makes decisions once more, from the history of the state: everything as it was at the revision
- * that a decision was made on, and those decisions that were under way at that moment.
+ * Replays a past scheduling decision in order to explain it in full. The store's history supplies the state at the decision's base revision, and the other decisions that were in flight at the time. There is no result if the history no longer reaches that revision.
  */
 public final class RecalledDecisions implements PlacementReview {
     private final PlacementDecider decider;
@@ -88,7 +87,9 @@ public final class RecalledDecisions implements PlacementReview {
                                 .get(placement.key()));
     }
 
-    /** The decisions on others that were stored after the revision that one was made on. */
+    /**
+ * Returns the other placements whose spec the events created or changed.
+ */
     private static List<Placement> decided(List<WatchEvent> since, ResourceKey except) {
         List<Placement> decided = new ArrayList<>();
         for (WatchEvent event : since) {
@@ -113,9 +114,8 @@ public final class RecalledDecisions implements PlacementReview {
     }
 
     /**
-     * First placements of one priority that were decided at once, in their order; what ran before,
-     * by itself.
-     */
+ * Returns the initial placements of equal priority that were scheduled jointly with the given one, in decision order. A workload that was already placed forms a batch of its own.
+ */
     private static List<Placement> together(
             Placement placement, List<Placement> others, Sets sets, Workloads workloads) {
         workloads.readIfPossible(placement.key());

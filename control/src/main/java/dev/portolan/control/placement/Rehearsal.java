@@ -24,12 +24,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The placing loop on a copy of the state that nobody else sees, in a time of its own: whatever it
- * wants done is done at once, by the real state machine. Mutable and for one thread. Throws {@link
- * IllegalStateException} when the loop does not come to rest.
+ * Runs the scheduling loop on a private copy of the state, in virtual time, for what-if queries and tests. Effects are applied synchronously by the real state machine; plugins are not called. Methods throw {@link IllegalStateException} if the loop does not converge. Not thread-safe.
  */
 final class Rehearsal {
-    /** Inputs that one change may lead to, beside a few for every object. */
+    /**
+ * The number of steps that one input may cause, in addition to an allowance for each stored object.
+ */
     private static final int MOST_STEPS = 1_000;
 
     private static final int STEPS_FOR_EACH = 10;
@@ -43,10 +43,9 @@ final class Rehearsal {
     private int writes;
 
     /**
-     * Begins as a leader who has just been elected.
-     *
-     * @param audience hears what people would be told
-     */
+ * Starts the loop as a newly elected leader and runs it until it is idle.
+ * @param audience receives the Kubernetes events that the loop would record
+ */
     Rehearsal(
             PlacementDecider decider,
             FederationState state,
@@ -70,22 +69,30 @@ final class Rehearsal {
         return now;
     }
 
-    /** Decisions that were put in force. */
+    /**
+ * Returns the number of decisions that were committed.
+ */
     int commits() {
         return commits;
     }
 
-    /** Everything that the loop has written. */
+    /**
+ * Returns the number of object changes that the loop has made, including commits.
+ */
     int writes() {
         return writes;
     }
 
-    /** Somebody else changes objects, all or none. */
+    /**
+ * Applies a client's transaction and lets the loop react.
+ */
     void write(List<Write> transaction) {
         change(List.of(now -> transaction));
     }
 
-    /** Somebody makes one change after the other, before the loop hears of any. */
+    /**
+ * Applies several transactions, each computed from the state after the previous one. The loop then sees all of them in one step.
+ */
     void change(List<Function<FederationState, List<Write>>> changes) {
         List<WatchEvent> events = new ArrayList<>();
         for (Function<FederationState, List<Write>> change : changes) {
@@ -98,7 +105,9 @@ final class Rehearsal {
         }
     }
 
-    /** Lets time pass, waking the loop whenever it wants. */
+    /**
+ * Advances virtual time, and wakes the loop at each time that it requests.
+ */
     void pass(Duration duration) {
         Instant end = now.plus(duration);
         for (int i = 0; wakeAt.isPresent() && !wakeAt.get().isAfter(end); i++) {
@@ -113,7 +122,9 @@ final class Rehearsal {
         return loop.preview(manifest, now);
     }
 
-    /** Gives the loop an input and carries out what follows, until nothing does. */
+    /**
+ * Delivers an input, then executes effects and feeds back their results until none remain.
+ */
     void run(Input first) {
         ArrayDeque<Input> inputs = new ArrayDeque<>(List.of(first));
         for (int i = 0; !inputs.isEmpty(); i++) {
@@ -131,7 +142,7 @@ final class Rehearsal {
 
     private void check(int count, String what) {
         if (count > MOST_STEPS + STEPS_FOR_EACH * state.size()) {
-            throw new IllegalStateException("placing does not come to rest: " + count + " " + what);
+            throw new IllegalStateException("the scheduling loop did not converge: " + count + " " + what);
         }
     }
 
@@ -158,7 +169,7 @@ final class Rehearsal {
                                     PluginOpinion.none(
                                             ask.plugin().name(),
                                             now,
-                                            "it is not asked what would be")));
+                                            "plugins are not called for what-if queries")));
             case Effect.Tell tell -> {
                 audience.accept(tell);
                 yield List.of();

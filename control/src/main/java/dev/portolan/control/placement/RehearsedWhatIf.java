@@ -35,12 +35,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Answers by a {@link Rehearsal}: the real loop decides on a copy of this node's state, first as
- * things are, then as they are supposed to be, and the difference is the answer. It takes as long
- * as deciding on everything anew.
+ * Answers what-if queries with a {@link Rehearsal} on a copy of this node's state. The loop settles, the hypotheses are applied, the loop settles again, and the difference between the placements is the result. A query costs as much as rescheduling every workload.
  */
 public final class RehearsedWhatIf implements WhatIf {
-    /** Longer than first placements wait for what they call. */
+    /**
+ * Virtual time for the loop to settle. Longer than new placements wait for their dependencies.
+ */
     private static final Duration SETTLING = Duration.ofSeconds(5);
 
     private final PlacementDecider decider;
@@ -74,7 +74,9 @@ public final class RehearsedWhatIf implements WhatIf {
         return new Outcome(state.revision(), changes);
     }
 
-    /** What is to be applied would run nowhere, for want of a policy. */
+    /**
+ * Reports a hypothetically applied workload as unplaced if no policy would select it.
+ */
     private static Optional<Change> unselected(
             Supposition supposition, Map<WorkloadRef, Placement> placements) {
         if (!(supposition instanceof Applied applied)
@@ -148,7 +150,7 @@ public final class RehearsedWhatIf implements WhatIf {
                 MemberCluster member = MemberCluster.read(joined.member());
                 ResourceKey key = MemberCluster.key(member.name());
                 if (state.get(key).isPresent()) {
-                    throw new IllegalArgumentException(member.name() + " is a member already");
+                    throw new IllegalArgumentException("member cluster " + member.name() + " already exists");
                 }
                 yield List.of(Write.create(key, joined.member()));
             }
@@ -168,11 +170,14 @@ public final class RehearsedWhatIf implements WhatIf {
         };
     }
 
+/**
+ * Returns the writes that mark a cluster as long unreachable, and fail its protected applications over to the ready copy with the least lag.
+ */
     private static List<Write> lose(ClusterName cluster, FederationState state) {
         List<Write> writes = new ArrayList<>();
         Condition gone =
                 new Condition(
-                        MemberCluster.READY, "Unknown", "WhatIf", "it is lost", Instant.EPOCH);
+                        MemberCluster.READY, "Unknown", "WhatIf", "simulated loss of the cluster", Instant.EPOCH);
         StoredObject member = member(cluster, state);
         List<Condition> conditions = List.of(gone);
         writes.add(
@@ -207,7 +212,9 @@ public final class RehearsedWhatIf implements WhatIf {
         return writes;
     }
 
-    /** Not where it is supposed to be lost as well. */
+    /**
+ * Reads the simulated state, so a cluster that an earlier hypothesis declared lost is not ready.
+ */
     private static boolean isReady(ClusterName cluster, FederationState state) {
         return state.get(MemberCluster.key(cluster))
                 .filter(object -> MemberCluster.read(object.content()).isReady())
@@ -228,7 +235,9 @@ public final class RehearsedWhatIf implements WhatIf {
                                                 .toList()));
     }
 
-    /** The object that a placement is of: of all kinds, the one that has it. */
+    /**
+ * Finds a workload's template. All resource types are searched, because the reference has only a kind.
+ */
     private static StoredObject template(WorkloadRef workload, FederationState state) {
         return state.types().stream()
                 .map(type -> new ResourceKey(type, workload.namespace(), workload.name()))
@@ -238,7 +247,7 @@ public final class RehearsedWhatIf implements WhatIf {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "there is no " + workload + " in " + workload.namespace()));
+                                workload + " not found in namespace " + workload.namespace()));
     }
 
     private static Write edit(StoredObject object, Consumer<ObjectNode> change) {

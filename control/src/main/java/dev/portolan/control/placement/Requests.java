@@ -19,9 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a decider is asked for one workload, as the mirror has it.
- *
- * @param quotas with the decisions that are under way
+ * Builds the scheduling algorithm's request for one workload from the loop's caches, and adjusts the policy to the workload's kind and volumes.
+ * @param quotas quota usage, including decisions in flight
  */
 record Requests(Mirror mirror, QuotaUse quotas, Opinions opinions, VolumeClaimIndex claims) {
     PlacementRequest of(
@@ -51,7 +50,9 @@ record Requests(Mirror mirror, QuotaUse quotas, Opinions opinions, VolumeClaimIn
                 permission);
     }
 
-    /** Ignores adoptable copies unless the policy may use their clusters, since they would stay. */
+    /**
+ * Returns the placement to start from. Adoptable copies count only if the policy may use their clusters; otherwise adoption would keep replicas on a forbidden cluster.
+ */
     private Optional<Placement> startingPoint(Workload workload, PlacePermission permission) {
         return mirror.startingPoint(workload)
                 .filter(start ->
@@ -96,7 +97,9 @@ record Requests(Mirror mirror, QuotaUse quotas, Opinions opinions, VolumeClaimIn
                 .orElse(false);
     }
 
-    /** Objects without pods go everywhere; what writes protected volumes goes to one place. */
+    /**
+ * Duplicates objects without pods to all eligible clusters, and restricts a writer of protected volumes to one cluster.
+ */
     private static PlacementPolicy effective(
             PlacementPolicy policy, Workload workload, VolumePlaces volumes) {
         if (workload.request().pods() == 0) {

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * When refused and failed decisions are made again: soon at first, then ever later, never in a
- * hurry.
+ * Exponential backoff for placements whose commit was refused or failed. Not thread-safe.
  */
 final class Retries {
     static final Duration FIRST = Duration.ofMillis(50);
@@ -21,15 +20,17 @@ final class Retries {
     private record Retry(int count, boolean owes, Optional<Instant> at) {}
 
     /**
-     * @param owed whether one of them was to give room up, which others may wait for
-     */
+ * The placements whose backoff has elapsed.
+ * @param owed true if one of the failed commits would have released capacity that other workloads may be waiting for
+ */
     record Due(List<ResourceKey> placements, boolean owed) {}
 
     private final Map<ResourceKey, Retry> retries = new HashMap<>();
 
     /**
-     * @param owes whether the decision gave room up
-     */
+ * Schedules a retry, and doubles the delay for the next one.
+ * @param owes true if the failed commit would have released capacity
+ */
     void later(ResourceKey key, boolean owes, Instant now) {
         int count = Optional.ofNullable(retries.get(key)).map(Retry::count).orElse(0);
         Duration delay = FIRST.multipliedBy(1L << Math.min(count, MOST_DOUBLINGS));
@@ -45,7 +46,9 @@ final class Retries {
         retries.clear();
     }
 
-    /** Those whose time has come; each is given once for every {@link #later}. */
+    /**
+ * Returns the retries that are due, once for each call of {@link #later}.
+ */
     Due due(Instant now) {
         List<ResourceKey> due =
                 retries.entrySet().stream()

@@ -1,5 +1,6 @@
 package dev.portolan.control.placement;
 
+import dev.portolan.control.placement.Workloads.Selected;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.ResourceKey;
@@ -15,8 +16,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Which placements are to be, by the policies in force, and what people are told of it. Mutable and
- * for one thread.
+ * Matches queued placement keys to their templates and policies, and determines which placements to schedule, stop or delete. Also drives the policy statuses and the warnings about unselected objects. Not thread-safe.
  */
 final class Selection {
     private final Mirror mirror;
@@ -25,14 +25,15 @@ final class Selection {
     private final Unselected unselected = new Unselected();
     private final PolicyReports reports = new PolicyReports();
 
-    /** A template, what was read from it, and the policy that places it. */
-    record Selected(StoredObject template, Workload workload, PlacementPolicy policy) {}
+    
 
     /**
-     * @param selected by the placement's key
-     * @param dropped placements that are not to be any more
-     * @param stopped the dropped placements that stay, without replicas, as a record of volumes
-     */
+ * The result of a selection.
+ * @param selected the workloads to schedule, by placement key
+ * @param dropped the placements without a template or a policy
+ * @param stopped the dropped placements that remain, without replicas, to record where their volumes are
+ * @param effects the deletions of the other dropped placements
+ */
     record Sorted(
             Map<ResourceKey, Selected> selected,
             List<ResourceKey> dropped,
@@ -56,12 +57,10 @@ final class Selection {
         unselected.clear();
     }
 
-    /** Statuses of policies are due again, soon after {@code now}. */
     void reportSoon(Instant now) {
         reports.soon(now);
     }
 
-    /** Policies may have come or changed. */
     void reportLater() {
         reports.later();
     }
@@ -82,7 +81,7 @@ final class Selection {
             }
             Optional<PlacementPolicy> policy =
                     template.flatMap(object -> matcher.match(object.content()));
-            reports.selects(key, policy.map(PolicyReports::keyOf), now);
+            reports.selects(key, policy.map(PolicyMatcher::keyOf), now);
             if (template.isEmpty() || policy.isEmpty()) {
                 drop(key, sorted);
                 template.ifPresentOrElse(
@@ -97,7 +96,9 @@ final class Selection {
         return sorted;
     }
 
-    /** What people are to be told now. */
+    /**
+ * Returns the warnings and policy status updates that are due.
+ */
     List<Effect> due(Instant now) {
         List<Effect> effects = new ArrayList<>(unselected.due(mirror, now));
         effects.addAll(reports.due(mirror, now));

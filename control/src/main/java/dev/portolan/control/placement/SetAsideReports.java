@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reports workloads for which no decision is possible: with an event on the template, and with a
- * condition on the Placement if there is one. The last decision stays in force. For one thread.
+ * Reports workloads that the scheduling loop skips because they are invalid or their decision threw an exception. The template gets an event and the Placement, if any, a condition, both with the reason {@code SetAside}. The last decision stays in effect. Not thread-safe.
  */
 final class SetAsideReports {
     static final String REASON = SetAsideEvents.REASON;

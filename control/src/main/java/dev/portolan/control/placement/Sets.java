@@ -1,6 +1,6 @@
 package dev.portolan.control.placement;
 
-import dev.portolan.control.placement.Selection.Selected;
+import dev.portolan.control.placement.Workloads.Selected;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.placement.Plan;
 import dev.portolan.model.resource.Namespace;
@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Which workloads belong together, so that all of them are placed or none. */
+/**
+ * The rules of gang scheduling: workloads in one namespace that share the {@code portolan.dev/set} annotation are placed all together or not at all.
+ */
 record Sets(Mirror mirror, Workloads workloads) {
     record Name(Namespace namespace, String name) {}
 
@@ -23,7 +25,9 @@ record Sets(Mirror mirror, Workloads workloads) {
         return workload.set().map(set -> new Name(workload.ref().namespace(), set.name()));
     }
 
-    /** Whether a workload is to be decided on with those that run nowhere yet. */
+    /**
+ * Returns true if a workload has no Placement, or is a gang member that has no cluster yet.
+ */
     boolean isOpen(ResourceKey key) {
         Optional<Placement> placed = mirror.placement(key);
         return placed.isEmpty()
@@ -31,7 +35,9 @@ record Sets(Mirror mirror, Workloads workloads) {
                         && workloads.known(key).flatMap(Workload::set).isPresent());
     }
 
-    /** The others of the sets that these belong to, as far as they run nowhere. */
+    /**
+ * Returns the unplaced members of the batch's gangs that are not in the batch themselves.
+ */
     List<ResourceKey> mates(Map<ResourceKey, Selected> selected) {
         Map<Name, Boolean> wanted = new HashMap<>();
         selected.forEach((key, one) ->
@@ -58,7 +64,9 @@ record Sets(Mirror mirror, Workloads workloads) {
         return mates;
     }
 
-    /** The highest priority in a workload's set, by which all of it is placed; else its own. */
+    /**
+ * Returns the highest priority among the members of a workload's gang in the batch, or its own priority if it has no gang.
+ */
     int priority(ResourceKey key, Selected one, Map<ResourceKey, Selected> selected) {
         int own = one.workload().priority().value();
         return one.workload()
@@ -78,7 +86,9 @@ record Sets(Mirror mirror, Workloads workloads) {
         return one.workload().set().filter(its -> its.name().equals(set.name())).isPresent();
     }
 
-    /** Why some of these are not placed though they have found a place, by their key. */
+    /**
+ * Returns a reason for each plan that must be withheld because its gang is incomplete or does not fit.
+ */
     Map<ResourceKey, String> heldBack(Map<ResourceKey, Plan> plans) {
         Map<Name, List<ResourceKey>> sets = new HashMap<>();
         plans.forEach((key, plan) ->
@@ -103,12 +113,7 @@ record Sets(Mirror mirror, Workloads workloads) {
             Plan plan = plans.get(key);
             if (plan != null && plan.unplaced() > 0) {
                 return Optional.of(
-                        "all of set "
-                                + name.name()
-                                + " are wanted or none, and "
-                                + plan.workload().ref()
-                                + " "
-                                + (plan.clusters().isEmpty() ? "fits nowhere" : "fits in part"));
+                        "gang " + name.name() + " must be placed as a whole, but " + plan.workload().ref() + " " + (plan.clusters().isEmpty() ? "fits nowhere" : "fits in part"));
             }
             size =
                     Math.max(
@@ -120,13 +125,7 @@ record Sets(Mirror mirror, Workloads workloads) {
         int there = keys.size() + running(name);
         return there < size
                 ? Optional.of(
-                        "all of set "
-                                + name.name()
-                                + " are wanted or none, and "
-                                + there
-                                + " of "
-                                + size
-                                + " are there")
+                        "gang " + name.name() + " must be placed as a whole, but only " + there + " of " + size + " workloads exist")
                 : Optional.empty();
     }
 

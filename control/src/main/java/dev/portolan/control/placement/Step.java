@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What follows from one input.
- *
- * @param wakeAt when the loop wants {@link Input.Woke} at the latest; replaces earlier wishes
+ * The result of one step of the scheduling loop.
+ * @param effects the side effects for the driver to execute
+ * @param wakeAt the time by which the driver must deliver {@link Input.Woke}; replaces the time from earlier steps
  */
 public record Step(List<Effect> effects, Optional<Instant> wakeAt) {
     public Step {

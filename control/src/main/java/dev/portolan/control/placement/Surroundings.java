@@ -17,10 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What decisions depend on beside their own workload: the fleet, what others claim of it, quotas
- * and neighbours. It counts placements as they are under way, else as they are stored, and follows
- * what has changed when it is asked, so that a decision costs the same however many there are.
- * Mutable and for one thread.
+ * The state that a scheduling decision depends on besides its own workload: member clusters, reservations, quotas, volume claims and affinity. An in-flight placement overrides the stored one. The indexes are refreshed lazily and incrementally, so a decision does not pay for unchanged placements. Not thread-safe.
  */
 final class Surroundings {
     private final Mirror mirror;
@@ -33,8 +30,9 @@ final class Surroundings {
     private VolumeClaimIndex claims = new VolumeClaimIndex();
 
     /**
-     * @param changes noted by the others
-     */
+ * Creates a view of the given caches.
+ * @param changes the tracker in which those caches record their changes
+ */
     Surroundings(Mirror mirror, Workloads workloads, UnderWay underWay, Changes changes) {
         this.mirror = mirror;
         this.workloads = workloads;
@@ -45,16 +43,17 @@ final class Surroundings {
         this.quotas = new QuotaUse(mirror);
     }
 
-    /** Decides on one workload; changes nothing. */
+    /**
+ * Runs the scheduling algorithm for one workload, without reserving anything.
+ */
     Plan decide(PlacementDecider decider, Workload workload, PlacementPolicy policy, Instant now) {
         return decide(decider, workload, policy, Map.of(), now);
     }
 
     /**
-     * As if others had given something up for it.
-     *
-     * @param yielded by cluster
-     */
+ * Runs the scheduling algorithm as if preemption had freed some capacity.
+ * @param yielded the resources to treat as free, by cluster
+ */
     Plan decide(
             PlacementDecider decider,
             Workload workload,
@@ -69,13 +68,17 @@ final class Surroundings {
                 now);
     }
 
-    /** What pods still use, by cluster, that their placements, but for one, have given up there. */
+    /**
+ * Returns, per cluster, the resources that placements have released but their pods still use. One placement is left out.
+ */
     Map<ClusterName, ResourceVector> leavingBut(ResourceKey one) {
         follow();
         return fleet.leavingBut(one);
     }
 
-    /** The fleet for all workloads together: each counts among those whom it serves or calls. */
+    /**
+ * Returns the view for rebalancing, which includes the backends and callers of all services.
+ */
     FleetView view() {
         follow();
         return fleet.view(mirror.revision());
@@ -87,27 +90,32 @@ final class Surroundings {
                 .of(workload, policy, Map.of());
     }
 
-    /** Whether no policy wants it with others or away from them. */
+    /**
+ * Returns true if a workload has no affinity terms, and no anti-affinity relates it to a placed workload.
+ */
     boolean isAlone(Workload workload, PlacementPolicy policy) {
         follow();
         return neighbourhood.of(workload, policy).isEmpty()
                 && policy.spec().workloadAffinity().terms().findAny().isEmpty();
     }
 
-    /** Whether everything runs somewhere that a workload calls or must be with. */
+    /**
+ * Returns true if all services that a workload calls, and all its required affinity targets, are placed.
+ */
     boolean hasCompanyOf(Workload workload, PlacementPolicy policy) {
         follow();
         return fleet.hasCompanyOf(workload, policy);
     }
 
-    /** Whether more than half of a cluster is taken. */
+    /**
+ * Returns true if more than half of a cluster's CPU or memory is in use or reserved.
+ */
     boolean isCrowded(ClusterName cluster) {
         follow();
         MemberCluster member = mirror.members().get(cluster);
         return member != null && Together.isCrowded(member, fleet.claimOf(cluster));
     }
 
-    /** Who has to do with whom by the policies in force. */
     Neighbourhood neighbourhood() {
         follow();
         return neighbourhood;
@@ -117,7 +125,8 @@ final class Surroundings {
         try {
             followChanges();
         } catch (RuntimeException e) {
-            // The indexes are half updated, and the loop goes on with other workloads.
+            // The indexes may be partly updated. Force a rebuild, because the loop continues with
+            // other workloads.
             changes.everything();
             throw e;
         }

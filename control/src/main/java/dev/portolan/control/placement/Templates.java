@@ -7,8 +7,7 @@ import dev.portolan.model.resource.ResourceType;
 import java.util.Set;
 
 /**
- * Which stored objects can be placed on members, and for which of them it is worth a word that no
- * policy does it.
+ * Defines which stored objects a policy can propagate to member clusters, and which of those get a warning if no policy selects them.
  */
 final class Templates {
     private static final Set<String> OWN_GROUPS =
@@ -25,9 +24,8 @@ final class Templates {
                     ResourceType.ENDPOINT_SLICES);
 
     /**
-     * Groups and kinds that act in the control cluster itself: carried only where a policy says so,
-     * else silently not.
-     */
+ * API groups whose objects also take effect in the control cluster. They are useful without a policy, so they get no warning.
+ */
     private static final Set<String> ACTING_GROUPS =
             Set.of(
                     "rbac.authorization.k8s.io",

@@ -11,33 +11,38 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Improves the plans of workloads that are placed together and run nowhere yet, since what is not
- * in force can be taken back. Where room is short for some of them, all are decided once more with
- * these first; then those in crowded clusters get a second look beside all others. The same input
- * gives the same plans. At most {@value #TRIES} + 1 times as many decisions as there are workloads,
- * and none where there is plenty of room.
- *
- * @param <K> names a workload
+ * Improves the plans of a batch of new workloads, which are free to change because nothing runs yet. If some workloads are short of capacity, the batch is scheduled again with those first. Then each workload on a crowded cluster is reconsidered with all the others in place.
+ * 
+ * <p>Deterministic. Makes at most {@value #TRIES} + 1 decisions per workload, and none if capacity is plentiful.
+ * @param <K> the key of a workload
  */
 public final class Together<K> {
     private static final int TRIES = 3;
 
     private final Board<K> board;
 
-    /** Where plans count for the decisions on others. */
+    /**
+ * Uncommitted reservations that later decisions take into account.
+ */
     public interface Board<K> {
-        /** Decides on a workload that is not on the board. */
+        /**
+ * Returns a plan for a workload that currently has no reservation.
+ */
         Plan decide(K workload);
 
         void put(K workload, Plan plan);
 
         void take(K workload);
 
-        /** Whether a plan uses a cluster of which more than half is taken. */
+        /**
+ * Returns true if a plan uses a cluster that is more than half full.
+ */
         boolean isCrowded(Plan plan);
     }
 
-    /** What there is no room for: replicas first, then what the policies want. */
+    /**
+ * The cost of missing capacity, compared by unplaced replicas first and policy violations second.
+ */
     private record Lack(long unplaced, long broken) {
         static Lack of(Iterable<Plan> plans) {
             long unplaced = 0;
@@ -58,7 +63,9 @@ public final class Together<K> {
         this.board = board;
     }
 
-    /** Whether more than half of the cpu or the memory of a cluster is taken. */
+    /**
+ * Returns true if more than half of a cluster's CPU or memory is in use or reserved.
+ */
     public static boolean isCrowded(MemberCluster member, Claim claim) {
         ResourceVector all = member.status().allocatable();
         ResourceVector taken = claim.total().plus(member.status().foreign());
@@ -67,10 +74,9 @@ public final class Together<K> {
     }
 
     /**
-     * Improves plans that are on the board, as the ones returned are then.
-     *
-     * @param plans in the order in which they were made
-     */
+ * Returns plans that are at least as good as the given ones, and leaves them reserved.
+ * @param plans the currently reserved plans, in the order in which they were made
+ */
     public Map<K, Plan> improve(Map<K, Plan> plans) {
         Map<K, Plan> best = new LinkedHashMap<>(withTheShortFirst(plans));
         for (Map.Entry<K, Plan> entry : best.entrySet()) {
@@ -104,7 +110,9 @@ public final class Together<K> {
         return best;
     }
 
-    /** Empty where no other order can help. */
+    /**
+ * Returns an order that starts with the workloads that have a shortfall, or an empty list if all or none have one.
+ */
     private List<K> shortFirst(Map<K, Plan> plans) {
         List<K> order = new ArrayList<>();
         List<K> others = new ArrayList<>();

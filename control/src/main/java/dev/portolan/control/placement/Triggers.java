@@ -16,31 +16,47 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which decisions a change makes doubtful. What the loop and the members write themselves
- * (statuses, measurements within their jitter) makes none doubtful. Mutable: it remembers how each
- * cluster was.
+ * Determines which placements a watch event may invalidate. Routine status updates and measurement jitter do not reschedule fully placed workloads. To recognise them, the classifier keeps a {@link ClusterDigest} of each member. Not thread-safe.
  */
 final class Triggers {
     private final Map<ClusterName, ClusterDigest> digests = new HashMap<>();
 
-    /** How far a change reaches. */
+    /**
+ * The placements to reschedule after an event.
+ */
     enum Reach {
         NOTHING,
-        /** The object itself. */
+        /**
+ * The placement of the changed template.
+ */
         OBJECT,
-        /** The object, and the workloads that depend on it. */
+        /**
+ * The placements of the changed object and of the workloads that depend on it.
+ */
         DEPENDENTS,
-        /** The placement's own template. */
+        /**
+ * The changed Placement itself.
+ */
         PLACEMENT,
-        /** The workload that an application protects. */
+        /**
+ * The workload of the changed ProtectedApplication.
+ */
         APPLICATION,
-        /** What has found no place. */
+        /**
+ * The placements that are short of capacity.
+ */
         UNPLACED,
-        /** Everything whose policy wants to know of a new cluster, or of one that is back. */
+        /**
+ * All placements whose policy reschedules when a cluster joins or becomes ready again.
+ */
         JOINED,
-        /** Everything whose policy wants to know that a cluster has changed. */
+        /**
+ * All placements whose policy reschedules when a cluster's properties change.
+ */
         CHANGED,
-        /** The templates in the namespace of a policy. */
+        /**
+ * All placements in the namespace of the changed policy.
+ */
         NAMESPACE,
         EVERYTHING
     }
@@ -49,14 +65,17 @@ final class Triggers {
         digests.clear();
     }
 
-    /** How the fleet is now, to compare later reports with. */
+    /**
+ * Records a member's current state, for comparison with later events.
+ */
     void know(MemberCluster member) {
         digests.put(member.name(), ClusterDigest.of(member, Optional.empty()));
     }
 
     /**
-     * @param mirror with the change taken in
-     */
+ * Returns the scope of an event.
+ * @param mirror a cache that has already applied the event
+ */
     Reach of(WatchEvent event, Mirror mirror) {
         ResourceType type = event.object().key().type();
         if (type.equals(ResourceType.MEMBER_CLUSTERS)) {
@@ -132,9 +151,8 @@ final class Triggers {
     }
 
     /**
-     * Whether a change of a placement may let others find a place that had none: it has left a
-     * cluster, asks for less, or is where others want to be near it.
-     */
+ * Returns true if a Placement was deleted, or its clusters or requests changed. This may free capacity or satisfy the affinity of an unplaced workload.
+ */
     static boolean givesRoom(WatchEvent event) {
         return event.type() != WatchEvent.Type.ADDED
                 && (differs(event, "spec", "clusters") || differs(event, "spec", "request"));
@@ -159,8 +177,8 @@ final class Triggers {
     }
 
     /**
-     * Whether a part is not what it was; so it is where there was no object before, or is none now.
-     */
+ * Returns true if the event changes the field at {@code path}. Creations and deletions always count as changes.
+ */
     static boolean differs(WatchEvent event, String... path) {
         if (event.type() != WatchEvent.Type.MODIFIED || event.previous().isEmpty()) {
             return true;

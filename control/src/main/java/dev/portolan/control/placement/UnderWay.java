@@ -12,8 +12,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Decisions that were sent to be committed and that have not come back as a change yet. Mutable and
- * for one thread.
+ * The placements that the scheduling loop has decided but has not yet seen on the watch. Like assumed pods in kube-scheduler, they reserve capacity while their commit is in flight. Not thread-safe.
  */
 final class UnderWay {
     private final Map<ResourceKey, Placement> placements = new TreeMap<>();
@@ -56,14 +55,18 @@ final class UnderWay {
         return placements.containsKey(key);
     }
 
-    /** Whether what is stored is what is under way. */
+    /**
+ * Returns true if the key is in flight with the same spec as the stored placement.
+ */
     boolean isIn(ResourceKey key, Optional<Placement> stored) {
         Placement decided = placements.get(key);
         return decided != null
                 && stored.filter(placement -> placement.spec().equals(decided.spec())).isPresent();
     }
 
-    /** Whether what is under way has fewer replicas than what is stored. */
+    /**
+ * Returns true if the key is in flight with fewer replicas than the stored placement.
+ */
     boolean givesUp(ResourceKey key, Optional<Placement> stored) {
         Placement decided = placements.get(key);
         return decided != null

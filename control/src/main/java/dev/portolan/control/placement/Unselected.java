@@ -18,8 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Objects that no policy selects: their authors are told once, after a grace in which a policy, or
- * a workload that needs the object, may follow it.
+ * Records one {@code NotSelected} warning event for each object that no policy selects. The warning waits for a grace period, because a policy, or a workload that depends on the object, may be applied just after it. Not thread-safe.
  */
 final class Unselected {
     static final Duration GRACE = Duration.ofSeconds(3);

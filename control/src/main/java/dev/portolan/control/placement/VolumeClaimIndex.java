@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** An index of placements by the PersistentVolumeClaims they mount. Mutable and for one thread. */
+/**
+ * An index of placements by the PersistentVolumeClaims that they mount, so that workloads that share a claim can be placed in the same cluster. Not thread-safe.
+ */
 final class VolumeClaimIndex {
     private final Map<ResourceKey, Map<String, Set<ClusterName>>> usersByClaim = new HashMap<>();
     private final Map<ResourceKey, List<ResourceKey>> claimsByPlacement = new HashMap<>();

@@ -14,9 +14,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Where the copies of a workload's protected volumes are, from the ProtectedApplications. Pure.
- *
- * @param rpo the lag that a replication policy, by its name, aims at
+ * Finds the clusters that hold copies of a workload's replicated volumes, from the status of its ProtectedApplication. Pure.
+ * @param rpo returns the recovery point objective of a ReplicationPolicy, given its name
  */
 record VolumePlaces(Collection<ProtectedApplication> applications, Function<String, Duration> rpo) {
     Optional<ProtectedApplication> protecting(WorkloadRef ref) {
@@ -29,10 +28,8 @@ record VolumePlaces(Collection<ProtectedApplication> applications, Function<Stri
     }
 
     /**
-     * Returns the copies, the primary first; none without a primary. Before there is any, a
-     * preferred member that is {@code usable} counts as the primary: that is where protection will
-     * begin.
-     */
+ * Returns the copies with the primary first, or an empty list if there is no primary. Before any copy exists, a {@code usable} preferred member counts as the primary, because replication will start there.
+ */
     List<VolumePlace> of(WorkloadRef ref, Predicate<ClusterName> usable) {
         Optional<ProtectedApplication> found = protecting(ref);
         if (found.isEmpty()) {

@@ -13,18 +13,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Placements that wait a moment: for what they call, or must be with, to be placed, or for promised
- * room to come into sight. Each is looked at once when the moment has passed, whatever comes of it.
+ * One-shot timers that let placements wait briefly, either for their dependencies to be placed or for nominated capacity to appear in a member's report. Not thread-safe.
  */
 final class Waiting {
     static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final Map<ResourceKey, Instant> since = new TreeMap<>();
 
-    /** Those that nobody has been told of as overdue. */
+    /**
+ * The keys that {@link #overdue} has not returned yet.
+ */
     private final Set<ResourceKey> open = new TreeSet<>();
 
-    /** Whether it still waits, from now on if it has not before. */
+    /**
+ * Returns true during a placement's grace period, and starts the period if there is none. After expiry, removes the timer and returns false.
+ */
     boolean waits(ResourceKey key, Instant now) {
         Instant first = since.get(key);
         if (first == null) {
@@ -53,7 +56,9 @@ final class Waiting {
         return List.copyOf(since.keySet());
     }
 
-    /** Those whose moment has passed; each is given once. */
+    /**
+ * Returns the placements whose grace period has expired, each only once.
+ */
     List<ResourceKey> overdue(Instant now) {
         List<ResourceKey> overdue = open.stream().filter(key -> !now.isBefore(end(key))).toList();
         overdue.forEach(open::remove);

@@ -7,11 +7,15 @@ import dev.portolan.model.workload.WorkloadSet;
 
 import java.util.List;
 
-/** Bounds the parts of a workload that the placement loop keeps in memory and computes on. */
+/**
+ * Size limits for workloads, which bound the memory and CPU time that one manifest can cost the scheduling loop.
+ */
 final class WorkloadLimits {
     static final int MAX_GANG_SIZE = 256;
 
-    /** The number of pods that Kubernetes supports in a cluster. Division is linear in it. */
+    /**
+ * The number of pods that Kubernetes supports in a cluster. Dividing replicas among clusters takes time linear in their number.
+ */
     private static final int MAX_REPLICAS = 150_000;
 
     private static final int MAX_SELECTOR_BYTES = 16 * 1024;

@@ -29,18 +29,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Reads from a template and its neighbours what placing it depends on. Pure.
- *
- * @param services of a namespace
- * @param objects finds a referenced object
- * @param priorityClasses of the federation
+ * Parses a manifest into a {@link Workload}: its replicas, resource requests, volumes, priority and dependencies. Pure.
+ * @param services lists the Services of a namespace
+ * @param objects looks up a referenced object
+ * @param priorityClasses lists the PriorityClasses of the control cluster
  */
 record WorkloadReader(
         Function<Namespace, Collection<Document>> services,
         Function<ResourceKey, Optional<Document>> objects,
         Supplier<Collection<Document>> priorityClasses) {
 
-    /** Whether the object has pods; the others are carried to every cluster that is allowed. */
+    /**
+ * Returns true if the object runs pods. Other objects are propagated to every eligible cluster.
+ */
     static boolean isWorkload(Document object) {
         return PodTemplate.isIn(object);
     }
@@ -62,8 +63,9 @@ record WorkloadReader(
     }
 
     /**
-     * @throws DocumentException naming the field that does not fit
-     */
+ * Parses a manifest. An object without pods gets zero replicas and no requests.
+ * @throws DocumentException if a field is invalid or exceeds a limit
+ */
     Workload read(Document object) {
         boolean hasPods = isWorkload(object);
         PodTemplate pods = PodTemplate.of(object);
@@ -98,12 +100,14 @@ record WorkloadReader(
         if (!size.matches("\\d{1,4}")) {
             throw new DocumentException(
                     "metadata.annotations[" + WorkloadSet.SIZE_ANNOTATION + "]",
-                    "must say how many workloads the set has, not " + size);
+                    "must be the number of workloads in the gang, not " + size);
         }
         return Optional.of(new WorkloadSet(name, Integer.parseInt(size)));
     }
 
-    /** As Kubernetes does it; a class that only the members know counts as none. */
+    /**
+ * Resolves a PriorityClass as Kubernetes does. A class that exists only in member clusters is ignored.
+ */
     private Priority priority(String className) {
         for (Document known : priorityClasses.get()) {
             if (className.isEmpty()

@@ -1,5 +1,6 @@
 package dev.portolan.control.placement;
 
+import dev.portolan.model.control.SetAsideEvents;
 import dev.portolan.model.placement.Placement;
 import dev.portolan.model.resource.Condition;
 import dev.portolan.model.resource.Document;
@@ -34,11 +35,9 @@ public final class WorkloadReview {
     }
 
     /**
-     * Checks a new or changed object. Objects without pods always pass.
-     *
-     * @throws DocumentException if the manifest exceeds a limit, or if it grows while it is or
-     *     would be set aside
-     */
+ * Checks a new or changed object. Objects without pods always pass.
+ * @throws DocumentException if the manifest exceeds a limit, or grows while the loop skips it or would skip it
+ */
     public void check(Document object, Optional<Document> old) {
         if (!WorkloadReader.isWorkload(object)
                 || old.filter(before -> hasSameInputs(before, object)).isPresent()) {
@@ -53,15 +52,13 @@ public final class WorkloadReview {
             return;
         }
         for (Condition condition : outgrown.get().status().conditions()) {
-            if (SetAsideReports.REASON.equals(condition.reason())) {
+            if (SetAsideEvents.REASON.equals(condition.reason())) {
                 throw new DocumentException(
                         "spec",
-                        "cannot have more replicas or larger requests than its Placement while it"
-                                + " is set aside: "
-                                + condition.message());
+                        "cannot have more replicas or larger requests than its Placement while the scheduler skips it: " + condition.message());
             }
         }
-        // Only growth pays for listing the namespace.
+        // Listing the namespace is expensive, so it happens only for workloads that grow.
         read(
                         new WorkloadReader(
                                 namespace -> list(ResourceType.SERVICES, namespace),
@@ -72,7 +69,9 @@ public final class WorkloadReview {
                 .ifPresent(gang -> requireRoomIn(gang, workload.ref()));
     }
 
-    /** An object that was stored before a limit existed can still lose its finalizers. */
+    /**
+ * Returns true if an update does not affect scheduling. Such updates pass, so that finalizers can be removed from an object that predates a limit.
+ */
     private static boolean hasSameInputs(Document before, Document after) {
         return before.at("spec").equals(after.at("spec"))
                 && before.labels().equals(after.labels())

@@ -1,6 +1,7 @@
 package dev.portolan.control.placement;
 
 import dev.portolan.model.placement.Placement;
+import dev.portolan.model.policy.PlacementPolicy;
 import dev.portolan.model.resource.DocumentException;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceKey;
@@ -23,8 +24,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * What can be placed: the template of each placement, and what was read from those that are
- * selected, by the placement's key. Mutable and for one thread.
+ * Maps each placement key to its template (the manifest that the user applied) and, once a policy selects it, to the parsed {@link Workload}. Not thread-safe.
  */
 final class Workloads {
     private final Mirror mirror;
@@ -34,10 +34,15 @@ final class Workloads {
     private final Opinions opinions = new Opinions();
     private final Economy economy = new Economy();
 
-    /** How many of those that were read have which priority. */
+    /**
+ * The number of parsed workloads at each priority. Lets preemption skip its search if no victim can exist.
+ */
     private final TreeMap<Integer, Integer> priorities = new TreeMap<>();
 
     private final Map<Sets.Name, Integer> gangSizes = new HashMap<>();
+
+    /** A template, the workload parsed from it, and the policy that selects it. */
+    record Selected(StoredObject template, Workload workload, PlacementPolicy policy) {}
 
     Workloads(Mirror mirror, Changes changes) {
         this.mirror = mirror;
@@ -68,7 +73,9 @@ final class Workloads {
         }
     }
 
-    /** The placements that there can be, whether or not a policy selects them. */
+    /**
+ * Returns the placement keys of all templates, whether or not a policy selects them.
+ */
     Set<ResourceKey> placements() {
         return templates.keySet();
     }
@@ -114,10 +121,9 @@ final class Workloads {
     }
 
     /**
-     * Reads a template and remembers what it says.
-     *
-     * @throws DocumentException when it is no workload
-     */
+ * Parses a template and caches the result.
+ * @throws DocumentException if the template is invalid or exceeds a limit
+ */
     Workload read(ResourceKey placement, StoredObject template) {
         Workload workload = economy.inBrief(mirror.reader().read(template.content()));
         if (workload.set().isPresent()
@@ -137,14 +143,16 @@ final class Workloads {
         return workload;
     }
 
-    /** What cannot be read calls nobody, serves nobody and has no labels for the others. */
+    /**
+ * Loads a placement's template, and evicts the cached workload if parsing fails.
+ */
     void readIfPossible(ResourceKey placement) {
         template(placement)
                 .ifPresent(template -> {
                     try {
                         var _ = read(placement, template);
                     } catch (RuntimeException e) {
-                        // The placement loop reports the cause when it sets the workload aside.
+                        // The scheduling loop reports the cause when it skips the workload.
 
                         forget(placement);
                     }
@@ -190,12 +198,13 @@ final class Workloads {
         }
     }
 
-    /** What plug-ins have said about them. */
     Opinions opinions() {
         return opinions;
     }
 
-    /** Those that were read, by their placement's key. */
+    /**
+ * Visits each parsed workload with its placement key.
+ */
     void forEach(BiConsumer<ResourceKey, Workload> visitor) {
         read.forEach(visitor);
     }
@@ -204,14 +213,18 @@ final class Workloads {
         return Optional.ofNullable(read.get(placement));
     }
 
-    /** The labels of the object that a placement is of; empty where nobody knows them any more. */
+    /**
+ * Returns the labels of a placement's workload, or empty if neither the workload nor its template is cached.
+ */
     Optional<Map<String, String>> labels(ResourceKey placement) {
         return known(placement)
                 .map(Workload::labels)
                 .or(() -> template(placement).map(object -> object.content().labels()));
     }
 
-    /** Who has to do with whom by the policies in force; without any placements yet. */
+    /**
+ * Returns an empty affinity index for the current policies.
+ */
     Neighbourhood neighbourhood() {
         return new Neighbourhood(
                 mirror.policies().values(), placement -> labels(placement).orElse(Map.of()));
@@ -241,7 +254,6 @@ final class Workloads {
         }
     }
 
-    /** Whether any workload matters less than one of this priority. */
     boolean hasBelow(int priority) {
         return !priorities.isEmpty() && priorities.firstKey() < priority;
     }

@@ -4,12 +4,16 @@ import dev.portolan.model.control.NodeName;
 
 import java.util.Optional;
 
-/** Port: the newest term that this node knows, and whom it voted for in it. */
+/**
+ * Stable storage for Raft's {@code currentTerm} and {@code votedFor}, which etcd keeps in its HardState.
+ */
 public interface BallotBox {
     long term();
 
     Optional<NodeName> vote();
 
-    /** On disk when it returns. */
+    /**
+ * Stores the term and vote, and blocks until they are durable.
+ */
     void record(long term, Optional<NodeName> vote);
 }

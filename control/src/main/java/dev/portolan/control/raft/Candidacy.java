@@ -8,20 +8,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** One election that this node stands for, or a trial of one, and who is for it. */
+/**
+ * The vote tally of one election or PreVote round in which this node is the candidate.
+ */
 final class Candidacy {
     private final long term;
     private final boolean isTrial;
 
-    /** And the disk that remembers it. */
+    /**
+ * The disk ID of each node that granted its vote.
+ */
     private final Map<NodeName, Long> ayes = new HashMap<>();
 
-    /** Whoever has answered, whatever that was. */
+    /**
+ * The nodes that responded, with a grant or a rejection.
+ */
     private final Set<NodeName> heard = new HashSet<>();
 
     /**
-     * @param term in which this node would lead
-     */
+ * Starts a tally.
+ * @param term the term in which this node would lead
+ */
     Candidacy(long term, boolean isTrial) {
         this.term = term;
         this.isTrial = isTrial;
@@ -39,7 +46,6 @@ final class Candidacy {
         return ayes;
     }
 
-    /** Those who vote and have said nothing. */
     List<NodeName> silent(Members members) {
         return members.voters().stream().map(Member::id).filter(id -> !heard.contains(id)).toList();
     }
@@ -51,16 +57,16 @@ final class Candidacy {
         }
     }
 
-    /** Whether somebody has given the vote of this election to another. */
+    /**
+ * Returns true if the response denies a real vote in this term, which suggests a rival candidate.
+ */
     boolean isRefusedBy(Message.Vote vote) {
         return !isTrial && !vote.trial() && !vote.granted() && vote.term() == term;
     }
 
     /**
-     * Whether enough are for it. A cluster begins when all are there: a node that has lost its disk
-     * cannot be told from one that begins, and with another one that knows nothing yet would begin
-     * once more.
-     */
+ * Returns true if a quorum has granted its vote. The bootstrap election must be unanimous: a node that lost its disk looks like a new one, and together with another empty node it could otherwise bootstrap the cluster a second time.
+ */
     boolean isWon(Members members) {
         return members.areKnown()
                 ? members.isMajority(this::isAye)

@@ -5,17 +5,17 @@ import dev.portolan.model.control.NodeName;
 import java.util.Optional;
 
 /**
- * What a follower answers to the heartbeats of its leader as long as nothing else happens. Any
- * thread can do that, so that a read, which waits for such an answer, need not wait for the thread
- * on which {@link Raft} lives. The leader counts it as an answer of Raft's, and rightly so: it is
- * given up before this node says anything to somebody else that goes against it. Immutable.
- *
- * @param last the end of the log, which is on disk
- * @param committed as far as this node knows
- * @param disk of this node
+ * An immutable copy of a follower's state that lets any thread respond to heartbeats. A ReadIndex round then does not wait for the follower's {@link Raft} thread.
+ * 
+ * <p>This is safe because the driver discards the responder before the node sends any message that contradicts it, such as a vote in a later term.
+ * @param last the last log entry, which must be durable
+ * @param committed this node's commit index
+ * @param disk this node's disk ID
  */
 public record Echo(NodeName leader, long term, Position last, long committed, long disk) {
-    /** Empty for what Raft has to look at. */
+    /**
+ * Returns the response to a heartbeat that changes nothing, or empty if Raft must process the message.
+ */
     public Optional<Message> answer(NodeName from, Message message) {
         return message instanceof Message.Append append
                         && append.entries().isEmpty()
@@ -27,7 +27,9 @@ public record Echo(NodeName leader, long term, Position last, long committed, lo
                 : Optional.empty();
     }
 
-    /** Whether it holds as well where {@code now} is what Raft would say. */
+    /**
+ * Returns true if this responder is still valid, given the one that Raft would create now.
+ */
     public boolean agreesWith(Optional<Echo> now) {
         return now.filter(other -> other.term == term && other.leader.equals(leader)).isPresent();
     }

@@ -2,9 +2,13 @@ package dev.portolan.control.raft;
 
 import java.util.random.RandomGenerator;
 
-/** When a node that hears no leader asks for votes: at random, so that seldom two do so at once. */
+/**
+ * The election timer, randomized to make split votes rare. Times are in nanoseconds.
+ */
 final class ElectionTimer {
-    /** How long a silent leader is believed in. */
+    /**
+ * The minimum election timeout.
+ */
     private final long timeout;
 
     private final RandomGenerator random;
@@ -23,34 +27,38 @@ final class ElectionTimer {
         return now - at >= 0;
     }
 
-    /** There is nobody to wait for. */
+    /**
+ * Expires the timer, for a sole voter that has no leader to wait for.
+ */
     void ring(long now) {
         at = now;
     }
 
-    /** A leader was heard, or may soon be. */
+    /**
+ * Restarts the timer with 1 to 1.5 election timeouts.
+ */
     void waitForLeader(long now) {
         at = now + timeout + random.nextLong(timeout / 2);
     }
 
     /**
-     * A trial disturbs nobody, and fails when another node has heard the leader a little later than
-     * this one: it is repeated soon.
-     */
+ * Schedules an early retry. A PreVote round is not disruptive, and it can fail merely because a peer heard from the leader slightly later than this node did.
+ */
     void tryAgain(long now) {
         long pause = timeout / 4;
         at = now + pause + random.nextLong(pause);
     }
 
     /**
-     * Another one stands: two at once would share the votes. Shorter than the pause between two
-     * trials, so that who cannot win holds nobody up.
-     */
+ * Postpones this node's campaign to avoid a split vote with another candidate. The delay is shorter than the retry interval, so a candidate that cannot win does not block the others.
+ */
     void giveWay(long now) {
         at = Math.max(at, now + timeout / 8);
     }
 
-    /** Whether a leader who was heard last {@code then} is still believed in. */
+    /**
+ * Returns true if the last contact with the leader was less than the minimum election timeout ago.
+ */
     boolean believes(long then, long now) {
         return now - then < timeout;
     }

@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Who leads in the newest term that this node knows: whom it votes for and follows, when it stands
- * itself, and how it leads.
+ * The leader election part of {@link Raft}: terms, voting, PreVote, and the transitions between follower, candidate and leader. Not thread-safe.
  */
 final class Elections {
     private final NodeName self;
@@ -56,17 +55,23 @@ final class Elections {
         }
     }
 
-    /** The newest term that this node knows. */
+    /**
+ * Returns {@code currentTerm}.
+ */
     long term() {
         return ballots.term();
     }
 
-    /** Whoever leads in {@link #term}, as far as this node knows. */
+    /**
+ * Returns the leader of the current term, or null if none is known.
+ */
     @Nullable NodeName leader() {
         return leader;
     }
 
-    /** What this node does as the leader; null when it does not lead. */
+    /**
+ * Returns the leader's state, or null if this node is not the leader.
+ */
     @Nullable Leading leading() {
         return leading;
     }
@@ -75,24 +80,32 @@ final class Elections {
         return leading != null ? Role.LEADER : candidacy != null ? Role.CANDIDATE : Role.FOLLOWER;
     }
 
-    /** Who has not answered when this node asked for votes the last time; nobody if it did not. */
+    /**
+ * Returns the voters that did not respond to the previous campaign. Empty while a leader is known.
+ */
     List<NodeName> silent() {
         return leader == null ? silent : List.of();
     }
 
-    /** Why this node does not belong to the cluster. */
+    /**
+ * Returns the reason why this node was excluded from the cluster, or null if it was not.
+ */
     @Nullable Reason excluded() {
         return excluded;
     }
 
-    /** When {@link #ask} is due if nothing is heard. */
+    /**
+ * Returns the time at which the election timer expires.
+ */
     long dueAt() {
         return timer.at();
     }
 
-    // voting
+    // Voter
 
-    /** Answers who asks for this node's vote. */
+    /**
+ * Handles a RequestVote or PreVote. While a leader is active the request is ignored, unless it is part of a leadership transfer.
+ */
     void answer(NodeName from, Message.AskVote ask, long now) {
         boolean hasEverything = ask.last().compareTo(own.last()) >= 0;
         Optional<Reason> objection = members.objection(from, ask.disk(), own.committed());
@@ -101,7 +114,7 @@ final class Elections {
             if (!hasEverything) {
                 return;
             }
-            // Who has more than this node may belong to the cluster by what this node lacks.
+            // An up-to-date candidate may have been added by an entry that this node lacks.
         }
         boolean isLeaderHeard =
                 leading != null || (leader != null && timer.believes(heardLeaderAt, now));
@@ -135,9 +148,11 @@ final class Elections {
         letters.send(from, new Message.Vote(term(), false, granted, disk));
     }
 
-    // standing
+    // Candidate
 
-    /** Once it is due: finds out whether an election could be won, or whether this node belongs. */
+    /**
+ * Starts a PreVote round if the election timer has expired. The responses also reveal whether this node has been removed.
+ */
     void ask(long now) {
         if (!timer.isDue(now)) {
             return;
@@ -152,10 +167,9 @@ final class Elections {
     }
 
     /**
-     * Stands for the next term.
-     *
-     * @param handover the leader wants it so
-     */
+ * Increments the term and starts an election, if this node is eligible.
+ * @param handover true if the leader requested the election with TimeoutNow
+ */
     void campaign(boolean handover, long now) {
         if (own.installing().isEmpty() && members.mayLead(self, disk, own.committed())) {
             waitForLeader(now);
@@ -179,7 +193,9 @@ final class Elections {
         count(self, new Message.Vote(next.term(), next.isTrial(), true, disk), now);
     }
 
-    /** A node has answered this one, which stands. */
+    /**
+ * Counts a vote. Winning a PreVote round starts the election, and winning the election makes this node the leader.
+ */
     void count(NodeName from, Message.Vote vote, long now) {
         if (vote.term() > term() && !(vote.trial() && vote.granted())) {
             retire(vote.term(), now);
@@ -192,7 +208,8 @@ final class Elections {
         current.count(from, vote);
         if (!current.isWon(members.newest())) {
             if (current.isRefusedBy(vote)) {
-                // Another stands as well: who is the next to try may well be alone.
+                // Probably a split vote. After a short random delay, one candidate is likely to run
+                // alone.
                 timer.tryAgain(now);
             }
             return;
@@ -204,7 +221,9 @@ final class Elections {
         }
     }
 
-    /** A cluster that begins first says which disks it has. */
+    /**
+ * Appends the term's no-op entry. At bootstrap, also appends a membership that records each voter's disk ID.
+ */
     private void lead(Candidacy won, long now) {
         candidacy = null;
         leader = self;
@@ -215,9 +234,11 @@ final class Elections {
         leading = new Leading(self, first, log, members, timing, own.committed(), letters, now);
     }
 
-    // following
+    // Follower
 
-    /** Accepts the leader of a term, unless there is a newer one. */
+    /**
+ * Accepts the sender as the leader of {@code term}. Returns false if that term is stale.
+ */
     boolean follow(NodeName from, long term, long now) {
         if (term < term()) {
             return false;
@@ -234,30 +255,31 @@ final class Elections {
         return true;
     }
 
-    /** Whether a node leads, or may soon by this one's vote. */
     boolean isHopeful(NodeName node) {
         return node.equals(leader) || ballots.vote().filter(node::equals).isPresent();
     }
 
-    /** The leader was heard. */
     void hear(long at) {
         heardLeaderAt = at;
         waitForLeader(at);
     }
 
-    /** Gives a leader time to be heard. */
     void waitForLeader(long now) {
         timer.waitForLeader(now);
     }
 
-    /** The leader was heard, perhaps some time ago. */
+    /**
+ * Records a contact that is reported late, unless a more recent one is known.
+ */
     void heard(long at) {
         if (at > heardLeaderAt) {
             hear(at);
         }
     }
 
-    /** Leads and stands no more, and knows nobody who leads in {@code term}. */
+    /**
+ * Steps down to a follower in {@code term}, with no known leader.
+ */
     void retire(long term, long now) {
         retire(term, Optional.empty(), now);
     }
@@ -265,7 +287,7 @@ final class Elections {
     private void retire(long term, Optional<NodeName> vote, long now) {
         if (term > term()) {
             ballots.record(term, vote);
-            // Whoever led before must not count what may be cut off now.
+            // The old leader must not count acknowledgements of entries that may now be truncated.
             letters.withdrawPromises();
         }
         if (leading != null
@@ -279,7 +301,9 @@ final class Elections {
         waitForLeader(now);
     }
 
-    /** Does not belong to the cluster any more. */
+    /**
+ * Steps down and marks this node as no longer a member.
+ */
     void leave(long term, Reason reason, long now) {
         retire(Math.max(term, term()), now);
         excluded = reason;

@@ -1,19 +1,29 @@
 package dev.portolan.control.raft;
 
 /**
- * One entry of the log. Its payload is not copied and must not be changed. Compared by identity.
+ * An entry of the Raft log. The payload is not copied and must not be modified. Compared by identity.
  */
 public final class Entry {
-    /** What an entry takes in a message or a file beside its payload, at most. */
+    /**
+ * An upper bound on an entry's encoded size without its payload, on the wire or on disk.
+ */
     public static final int OVERHEAD = 32;
 
-    /** What an entry is for; the codes are on disk and on the wire. */
+    /**
+ * The entry type. The ordinals are part of the wire format, so do not reorder the constants.
+ */
     public enum Kind {
-        /** The first entry of a term; says nothing. */
+        /**
+ * The empty entry that a leader appends at the start of its term.
+ */
         BEGIN,
-        /** A command of the replicated state. */
+        /**
+ * A command for the state machine.
+ */
         COMMAND,
-        /** {@link Members}, in force from here on. */
+        /**
+ * A new {@link Members}, effective as soon as the entry is appended.
+ */
         MEMBERS
     }
 
@@ -47,7 +57,9 @@ public final class Entry {
         return payload;
     }
 
-    /** In bytes, about. */
+    /**
+ * Returns the approximate encoded size.
+ */
     public int size() {
         return payload.length + OVERHEAD;
     }

@@ -4,66 +4,94 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What a leader knows of one other node. Messages may be lost, and those behind them with their
- * connection: a node that lacks something says so, and is sent it again.
+ * The leader's replication state for one follower, like etcd's Progress. AppendEntries requests are pipelined. If one is lost, the follower rejects the next, and the leader rewinds {@code nextIndex} and probes until the logs match.
  */
 final class Follower {
-    /** Messages with entries on their way; what comes meanwhile goes with the next. */
+    /**
+ * The limit on unacknowledged requests with entries. Further entries are batched into the next request.
+ */
     private static final int WINDOW = 4;
 
-    /** As the cluster knows it. */
+    /**
+ * The follower's record in the current membership.
+ */
     Member member;
 
-    /** The next entry to send, on the assumption that those before arrive. */
+    /**
+ * The index of the next entry to send, advanced optimistically on sending.
+ */
     long next;
 
-    /** Up to here its disk has what the leader's log has. */
+    /**
+ * The highest index known to be replicated durably on the follower.
+ */
     long match;
 
-    /** The last message sent, and the newest that was answered. */
+    /**
+ * The sequence number of the last request sent.
+ */
     long sent;
 
     long answered;
     long sentAt;
     long heardAt;
 
-    /** What it was told of the log being committed. */
+    /**
+ * The commit index last sent to the follower.
+ */
     long toldCommitted;
 
-    /** It is to be spoken to at once. */
+    /**
+ * True if a request must be sent without waiting for the heartbeat interval.
+ */
     boolean isDue = true;
 
-    /** Which disk its answers are of; a node that joins may yet come back with another one. */
+    /**
+ * The disk ID in the follower's responses. A learner may still restart with a different one.
+ */
     long disk;
 
-    /** Messages up to this one went to whoever had its name before. */
+    /**
+ * Responses up to this sequence number are ignored: the requests went to an earlier node with the same name.
+ */
     private final long met;
 
-    /** It has said that it lacks what comes before {@link #next}, which is a guess now. */
+    /**
+ * True while {@link #next} is a guess after a rejection or a snapshot. No entries are sent until a probe succeeds.
+ */
     private boolean isLost;
 
-    /** What it lacks after messages up to this one is known. */
+    /**
+ * Rejections up to this sequence number are stale, because the last rewind accounts for them.
+ */
     private long rewound;
 
-    /** What the log had when this round of catching up began. */
+    /**
+ * The leader's last index at the start of the current catch-up round.
+ */
     private long goal;
 
     private long goalSetAt;
     private boolean hasCaughtUp;
     private final Deque<Long> unanswered = new ArrayDeque<>();
 
-    /** A message with entries whose answer is timed, 0 for none, and when it went. */
+    /**
+ * The sequence number of the request whose round trip is being timed, or 0.
+ */
     private long timed;
 
     private long timedAt;
 
-    /** How long it takes until entries are on its disk, the way included; 0 before it is known. */
+    /**
+ * The average time to replicate entries, including network and fsync, or 0 before the first sample.
+ */
     private long takes;
 
     /**
-     * @param last the newest entry, which is sent first: most nodes have all before
-     * @param sent the newest message to anybody
-     */
+ * Starts tracking a follower.
+ * @param last the leader's last index, which is sent first because most followers have all earlier entries
+ * @param sent the last sequence number that the leader used for any follower
+ */
     Follower(Member member, long last, long sent, long now) {
         this.member = member;
         this.disk = member.disk();
@@ -75,7 +103,9 @@ final class Follower {
         this.goalSetAt = now;
     }
 
-    /** Whether this is what is known of the member, as it is from now on. */
+    /**
+ * Returns true if this progress still applies to the member after a membership change.
+ */
     boolean isStill(Member now) {
         return member.votes() ? now.disk() == disk : now.isKnownBy(disk);
     }
@@ -103,7 +133,9 @@ final class Follower {
         return takes;
     }
 
-    /** A moving average, over about eight messages. */
+    /**
+ * Updates a moving average over about eight samples.
+ */
     private void time(long number, long now) {
         if (timed != 0 && number >= timed) {
             long sample = now - timedAt;
@@ -112,7 +144,9 @@ final class Follower {
         }
     }
 
-    /** It needs time to take it in, and then says so; if it never arrives, it still lacks it. */
+    /**
+ * Pauses replication until the follower acknowledges the snapshot. If the snapshot is lost, a rejected probe triggers another.
+ */
     void sentSnapshot(long last) {
         next = last + 1;
         isLost = true;
@@ -128,7 +162,7 @@ final class Follower {
         heardAt = now;
         answered = Math.max(answered, answer.number());
         time(answer.number(), now);
-        // Messages arrive in order, so whatever was sent before has arrived as well, or never will.
+        // Messages arrive in order, so every earlier request has either arrived or been lost.
         while (!unanswered.isEmpty() && unanswered.peekFirst() <= answer.number()) {
             unanswered.removeFirst();
         }
@@ -151,9 +185,8 @@ final class Follower {
     }
 
     /**
-     * Whether it can vote without holding the others up: the last round of catching up took less
-     * than an election timeout, as may the next (section 4.2.1).
-     */
+ * Returns true if a learner can be promoted without stalling commits: it is active, and its last catch-up round took less than an election timeout (dissertation section 4.2.1). Starts a new round when one completes.
+ */
     boolean hasCaughtUp(long last, long now, long election) {
         if (match >= goal) {
             hasCaughtUp = now - goalSetAt < election;

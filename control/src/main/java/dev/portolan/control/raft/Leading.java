@@ -11,15 +11,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One leadership: who has what, what is sent to whom, and what a majority has. */
+/**
+ * The leader's state and behavior for one term: log replication, commitment, ReadIndex, learner promotion and leadership transfer. Not thread-safe.
+ */
 final class Leading {
-    /** Of the entries in one message. */
+    /**
+ * The size limit for the entries in one AppendEntries request.
+ */
     private static final int BATCH = 512 * 1024;
 
-    /** News of a commit wait so long for entries to go with. */
+    /**
+ * The time for which a new commit index may wait to be piggybacked on entries.
+ */
     private static final long NEWS_WAIT = 1_000_000;
 
-    /** Whoever is nearest has so long to confirm a read before everybody is asked. */
+    /**
+ * The time that the fastest quorum gets to confirm a read before all voters are sent a heartbeat.
+ */
     private static final long CONFIRMING = 2_000_000;
 
     private final NodeName self;
@@ -35,7 +43,9 @@ final class Leading {
     private long forced;
     private long asked;
 
-    /** Since when a read waits for a majority. */
+    /**
+ * The time since which reads have been waiting for a quorum.
+ */
     private long askedAt;
 
     private long committed;
@@ -44,9 +54,10 @@ final class Leading {
     private long handoverUntil;
 
     /**
-     * @param first the first entry of the term, which is in the log already
-     * @param committed as far as this node knows
-     */
+ * Starts a term as leader.
+ * @param first the term's no-op entry, already appended
+ * @param committed this node's commit index
+ */
     Leading(
             NodeName self,
             Position first,
@@ -68,7 +79,9 @@ final class Leading {
         meet(now);
     }
 
-    /** Whether an entry of this term is committed: before that, nobody knows what else is. */
+    /**
+ * Returns true once an entry of this term is committed. Until then the leader's commit index may be stale.
+ */
     boolean hasBegun() {
         return committed >= begin;
     }
@@ -77,7 +90,9 @@ final class Leading {
         return successor != null;
     }
 
-    /** Whether a majority has been heard lately; otherwise others may have another leader. */
+    /**
+ * Returns true if a quorum responded within the election timeout (CheckQuorum). If not, another leader may exist.
+ */
     boolean isFollowed(long now) {
         return isFollowed(members.newest(), now);
     }
@@ -94,7 +109,9 @@ final class Leading {
         forced = index;
     }
 
-    /** A ticket for {@link #isConfirmed}. */
+    /**
+ * Starts a ReadIndex round and returns the sequence number to pass to {@link #isConfirmed}.
+ */
     long ask(long now) {
         if (isConfirmed(asked)) {
             askedAt = now;
@@ -103,7 +120,9 @@ final class Leading {
         return asked;
     }
 
-    /** Whether a majority has followed this leader after the ticket was given. */
+    /**
+ * Returns true if a quorum has responded to requests sent after {@code sequence}.
+ */
     boolean isConfirmed(long ticket) {
         return members.newest()
                 .isMajority(member -> {
@@ -113,7 +132,9 @@ final class Leading {
                 });
     }
 
-    /** It follows, and receives something long. */
+    /**
+ * Marks a follower as active when it reports that a large message is still arriving.
+ */
     void hear(NodeName from, long disk, long now) {
         Follower follower = followers.get(from);
         if (follower != null && follower.member.isKnownBy(disk)) {
@@ -121,7 +142,9 @@ final class Leading {
         }
     }
 
-    /** Its answers may wait behind what arrives now. */
+    /**
+ * Marks a follower as active while its own large message is arriving, because its responses may be queued behind it.
+ */
     void arriving(NodeName from, long now) {
         Follower follower = followers.get(from);
         if (follower != null) {
@@ -142,14 +165,16 @@ final class Leading {
                                 term, committed, Message.Excluded.Reason.ANOTHER_DISK));
             }
         } else if (follower.disk != Member.UNKNOWN && follower.disk != answer.disk()) {
-            // it joins, and has lost what it was sent
+            // The learner restarted with a new disk and has lost the entries it was sent.
             followers.put(from, newcomer(follower.member, now));
         } else {
             follower.hear(answer, now);
         }
     }
 
-    /** The newest entry that a majority of disks has, if it is of this term (section 3.6.2). */
+    /**
+ * Advances the commit index to the highest entry that is durable on a quorum, provided that the entry is from this term (dissertation section 3.6.2). Returns the commit index.
+ */
     long committed(long now) {
         List<Member> voters = members.newest().voters();
         long[] matches = new long[voters.size()];
@@ -168,7 +193,9 @@ final class Leading {
         return committed;
     }
 
-    /** The members with one more who votes, once one who joins can and may. */
+    /**
+ * Returns a membership that promotes one caught-up learner to voter, if there is one and a change is allowed.
+ */
     Optional<Members> nextMembers(long now) {
         long last = log.last().index();
         for (Follower follower : followers.values()) {
@@ -184,9 +211,8 @@ final class Leading {
     }
 
     /**
-     * Whether the change before is committed, and this one can be: with a majority that is not
-     * there it would never end, and could not be taken back.
-     */
+ * Returns true if the previous change is committed and a quorum of {@code next} is active. Without that quorum, the change could be neither committed nor reverted.
+ */
     boolean canBecome(Members next, long now) {
         return mayChangeMembers() && isFollowed(next, now);
     }
@@ -195,7 +221,9 @@ final class Leading {
         return hasBegun() && members.since() <= committed && successor == null;
     }
 
-    /** Knows everybody who belongs to the cluster now, and nobody else. */
+    /**
+ * Adds and removes progress trackers to match the latest membership.
+ */
     void meet(long now) {
         Members all = members.newest();
         followers
@@ -217,7 +245,9 @@ final class Leading {
         handoverUntil = now + election;
     }
 
-    /** It does not vote any more: whoever has most takes over. */
+    /**
+ * Transfers leadership to the most up-to-date active voter. Called once this node is no longer a voter.
+ */
     void leave(long now) {
         if (successor == null) {
             followers.values().stream()
@@ -228,7 +258,9 @@ final class Leading {
         }
     }
 
-    /** Sends what is due. */
+    /**
+ * Sends the entries, heartbeats, snapshots and TimeoutNow that are due.
+ */
     void send(long now) {
         boolean isAsking = !isConfirmed(asked);
         followers.forEach(
@@ -244,7 +276,9 @@ final class Leading {
         }
     }
 
-    /** When {@link #send} has something to do again if nothing happens. */
+    /**
+ * Returns the time at which the next message is due if no event arrives.
+ */
     long wakeAt() {
         long at = Long.MAX_VALUE;
         boolean isAsking = !isConfirmed(asked);
@@ -260,7 +294,9 @@ final class Leading {
         return at;
     }
 
-    /** What is known of the others, for people. */
+    /**
+ * Returns each follower's progress, for status reports.
+ */
     Map<NodeName, Status.Progress> progress(long now) {
         Map<NodeName, Status.Progress> progress = new HashMap<>();
         followers.forEach((id, follower) ->
@@ -274,9 +310,8 @@ final class Leading {
     }
 
     /**
-     * Whether a read waits for this one: those asked first are as many as a majority needs, the
-     * nearest.
-     */
+ * Returns true if a pending read needs a heartbeat to this follower. At first only the fastest quorum gets one.
+ */
     private boolean isAsked(Follower follower, long now) {
         if (!canConfirm(follower)) {
             return false;
@@ -288,7 +323,9 @@ final class Leading {
         return now - askedAt >= CONFIRMING || nearer < members.newest().majority() - 1;
     }
 
-    /** Whether it votes and has not been spoken to since the last read began. */
+    /**
+ * Returns true if the follower is a voter and has been sent nothing since the last read started.
+ */
     private boolean canConfirm(Follower follower) {
         return follower.member.votes() && follower.sent <= asked;
     }
@@ -334,7 +371,7 @@ final class Leading {
                 log.snapshot()
                         .orElseThrow(() ->
                                 new IllegalStateException(
-                                        "entries up to " + log.base() + " are gone"));
+                                        "the log is compacted up to " + log.base() + " but has no snapshot"));
         say(id, follower, new Message.Install(term, ++numbers, snapshot), now);
         follower.sentSnapshot(snapshot.last().index());
     }

@@ -2,5 +2,7 @@ package dev.portolan.control.raft;
 
 import dev.portolan.model.control.NodeName;
 
-/** A message that is to be sent. */
+/**
+ * A Raft message and its recipient.
+ */
 public record Letter(NodeName to, Message message) {}

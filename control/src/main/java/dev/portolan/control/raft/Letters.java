@@ -5,11 +5,15 @@ import dev.portolan.model.control.NodeName;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a node has to say, gathered until the end of its turn. */
+/**
+ * A buffer for outbound messages, drained by each {@link Raft#turn}. Not thread-safe.
+ */
 final class Letters {
     private final List<Letter> letters = new ArrayList<>();
 
-    /** What may be said only after everything in the log is on disk. */
+    /**
+ * Acknowledgements that may be sent only once the log is durable.
+ */
     private final List<Letter> promises = new ArrayList<>();
 
     void send(NodeName to, Message message) {
@@ -20,18 +24,21 @@ final class Letters {
         promises.add(new Letter(to, message));
     }
 
-    /** What was promised in an older term holds no more: it may be cut off. */
+    /**
+ * Drops the unsent acknowledgements when the term changes, because their entries may be truncated.
+ */
     void withdrawPromises() {
         promises.clear();
     }
 
-    /** Nothing is said any more. */
     void clear() {
         letters.clear();
         promises.clear();
     }
 
-    /** Gives everything away. */
+    /**
+ * Removes and returns all buffered messages.
+ */
     Outbox take() {
         Outbox outbox = new Outbox(letters, promises);
         clear();

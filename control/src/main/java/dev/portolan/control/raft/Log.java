@@ -4,47 +4,57 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Port: the entries of this node. What is appended counts only after somebody has forced it to disk
- * and told {@link Raft#forced}; after a crash there is what was forced, and perhaps some of what
- * was done since, in its order. Used by one thread. Errors of the disk end the process.
+ * The storage behind a node's Raft log. Appended entries count towards a quorum only after the driver has synced them and called {@link Raft#forced}. A crash preserves all synced operations and some prefix of the later ones.
+ * 
+ * <p>Confined to one thread. A disk error stops the process.
  */
 public interface Log {
-    /** The last entry that is not here any more; a snapshot covers it. */
+    /**
+ * Returns the last compacted entry, which directly precedes the first stored one.
+ */
     Position base();
 
     /**
-     * An entry up to which the log was once known to be committed; 0 where that is not remembered.
-     * It lets a node that reaches nobody go on from where it was.
-     */
+ * Returns a saved, possibly stale commit index, or 0 if there is none. With it, a restarted node can replay its log without reaching a leader.
+ */
     default long committed() {
         return 0;
     }
 
-    /** The newest entry, or {@link #base} where there is none. */
+    /**
+ * Returns the last entry, or {@link #base} if the log is empty.
+ */
     Position last();
 
     /**
-     * @param index from that of {@link #base} to that of {@link #last}
-     */
+ * Returns an entry's term.
+ * @param index between {@link #base} and {@link #last}, inclusive
+ */
     long term(long index);
 
     /**
-     * Entries from {@code from} on, at least one, and no more than {@code bytes} where that is more
-     * than one.
-     *
-     * @param from behind {@link #base}, at most the last
-     */
+ * Returns consecutive entries up to {@code maxBytes}, but at least one.
+ * @param from the first index, after {@link #base} and at most {@link #last}
+ */
     List<Entry> read(long from, int bytes);
 
-    /** Adds entries behind the last. */
+    /**
+ * Appends entries, which must directly follow the last one.
+ */
     void append(List<Entry> entries);
 
-    /** Takes everything behind {@code index} away: it was never committed. */
+    /**
+ * Removes all entries after {@code index}. They must be uncommitted.
+ */
     void cut(long index);
 
-    /** The newest snapshot that is on disk; it covers {@link #base} at least. */
+    /**
+ * Returns the latest durable snapshot, which covers at least {@link #base}.
+ */
     Optional<Snapshot> snapshot();
 
-    /** Drops all entries for a snapshot that is not covered by them; on disk when it returns. */
+    /**
+ * Replaces the whole log with a snapshot, and blocks until that is durable.
+ */
     void restart(Snapshot snapshot);
 }

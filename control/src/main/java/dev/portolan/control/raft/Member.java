@@ -4,22 +4,24 @@ import dev.portolan.model.control.NodeAddress;
 import dev.portolan.model.control.NodeName;
 
 /**
- * One node of the control cluster.
- *
- * @param peer where it is reached
- * @param votes whether it counts in majorities; a node that was added does once it has caught up
- * @param disk which disk the cluster knows it by, {@link #UNKNOWN} before it has been heard: a node
- *     that comes back with another one has forgotten what it promised, and its word does not count
+ * One control node in the Raft membership.
+ * @param peer the node's name and peer address
+ * @param votes true for a voter; false for a learner, which is promoted once it has caught up
+ * @param disk the ID of the node's data directory, or {@link #UNKNOWN} if it is not recorded yet. A node that returns with another ID has lost its log and vote, so its votes and acknowledgements do not count
  */
 public record Member(NodeAddress peer, boolean votes, long disk) {
     public static final long UNKNOWN = 0;
 
-    /** A node of a cluster that begins. */
+    /**
+ * Returns a member of a cluster that is being bootstrapped.
+ */
     public static Member founding(NodeAddress peer) {
         return new Member(peer, true, UNKNOWN);
     }
 
-    /** A node that is added to a running cluster. */
+    /**
+ * Returns a non-voting member to add to a running cluster.
+ */
     public static Member joining(NodeAddress peer) {
         return new Member(peer, false, UNKNOWN);
     }
@@ -28,7 +30,9 @@ public record Member(NodeAddress peer, boolean votes, long disk) {
         return peer.node();
     }
 
-    /** Whether what {@code other} says is the word of this member. */
+    /**
+ * Returns true if the reported disk ID is this member's, or none is recorded yet.
+ */
     boolean isKnownBy(long other) {
         return disk == UNKNOWN || disk == other;
     }

@@ -18,8 +18,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Who belongs to the control cluster, sorted by name. Nobody does before a node that joins has
- * heard from the others.
+ * A Raft cluster configuration: the voters and learners, sorted by name. It is empty on a joining node until the leader replicates one.
  */
 public record Members(List<Member> all) {
     public static final Members NONE = new Members(List.of());
@@ -27,7 +26,9 @@ public record Members(List<Member> all) {
     private static final int MOST = 16;
     private static final int SMALLEST = 16;
 
-    /** How members are written in entries, snapshots and messages. */
+    /**
+ * The encoding used in log entries, snapshots and messages.
+ */
     public static final WireCodec<Members> CODEC =
             new WireCodec<>("members", Members::write, Members::read);
 
@@ -36,7 +37,7 @@ public record Members(List<Member> all) {
         Set<NodeName> names = new HashSet<>();
         for (Member member : all) {
             if (!names.add(member.id())) {
-                throw new IllegalArgumentException("two nodes are called " + member.id());
+                throw new IllegalArgumentException("duplicate node name " + member.id());
             }
         }
         if (all.size() > MOST) {
@@ -45,7 +46,9 @@ public record Members(List<Member> all) {
         }
     }
 
-    /** Those who begin a cluster. */
+    /**
+ * Returns the membership for bootstrapping a cluster.
+ */
     public static Members founding(Collection<NodeAddress> peers) {
         return new Members(peers.stream().map(Member::founding).toList());
     }
@@ -63,7 +66,9 @@ public record Members(List<Member> all) {
         return find(id).filter(Member::votes).isPresent();
     }
 
-    /** Whether a node belongs to them with the disk that it has. */
+    /**
+ * Returns true if the node is a member and its disk ID matches.
+ */
     boolean has(NodeName id, long disk) {
         return find(id).filter(member -> member.isKnownBy(disk)).isPresent();
     }
@@ -72,12 +77,16 @@ public record Members(List<Member> all) {
         return all.stream().filter(Member::votes).toList();
     }
 
-    /** More than half of those who vote. */
+    /**
+ * Returns the size of a majority of the voters.
+ */
     public int majority() {
         return voters().size() / 2 + 1;
     }
 
-    /** Whether those who vote and pass are a majority. */
+    /**
+ * Returns true if a majority of the voters satisfies the condition.
+ */
     boolean isMajority(Predicate<Member> passes) {
         int voters = 0;
         int passing = 0;
@@ -90,12 +99,13 @@ public record Members(List<Member> all) {
         return passing > voters / 2;
     }
 
-    /** Whether it is known by which disks those who vote remember. */
+    /**
+ * Returns true if every voter's disk ID is recorded, which is the case after bootstrap.
+ */
     boolean areKnown() {
         return voters().stream().noneMatch(member -> member.disk() == Member.UNKNOWN);
     }
 
-    /** The same members, known by these disks. */
     Members on(Map<NodeName, Long> disks) {
         return new Members(
                 all.stream()
@@ -108,9 +118,8 @@ public record Members(List<Member> all) {
     }
 
     /**
-     * Whether one change leads to others: at most one goes of those who vote, and nobody comes, so
-     * that each majority before shares a node with each one after.
-     */
+ * Returns true if {@code next} is a safe single change: it removes at most one voter and adds none, so every old quorum overlaps every new one.
+ */
     boolean canBecome(Members next) {
         List<Member> after = next.voters();
         return !next.equals(this)
@@ -125,7 +134,9 @@ public record Members(List<Member> all) {
                 .isPresent();
     }
 
-    /** With this member, in the place of one with its name if there is one. */
+    /**
+ * Returns a copy with the member added, replacing any member of the same name.
+ */
     public Members with(Member member) {
         List<Member> changed = new ArrayList<>(without(member.id()).all);
         changed.add(member);

@@ -9,8 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Which members are in force from which entry on. They are as soon as the entry is in the log
- * (section 4.1), and no longer when it is cut off.
+ * The memberships in the log, by index. A membership takes effect as soon as its entry is appended (dissertation section 4.1), and is rolled back if the entry is truncated.
  */
 final class MembersHistory {
     private final TreeMap<Long, Members> from = new TreeMap<>();
@@ -23,25 +22,25 @@ final class MembersHistory {
         return from.lastEntry().getValue();
     }
 
-    /** The entry that put {@link #newest} in force; 0 for those that the settings named. */
+    /**
+ * Returns the log index of the latest membership, or 0 if it comes from the settings.
+ */
     long since() {
         return from.lastKey();
     }
 
     /**
-     * Those in force at an entry.
-     *
-     * @param index not before the last {@link #forget}
-     */
+ * Returns the membership in effect at an index, keyed by the index at which it took effect.
+ * @param index not before the last {@link #forget}
+ */
     Map.Entry<Long, Members> at(long index) {
         Map.Entry<Long, Members> found = from.floorEntry(index);
         return found == null ? from.firstEntry() : found;
     }
 
     /**
-     * Whether a node votes with the disk that it has. While its removal is not committed it still
-     * may lead: it can be the only one that has everything (section 4.2.2).
-     */
+ * Returns true if the node is a voter with a matching disk ID. A node remains eligible until its removal is committed, because it may be the only one with an up-to-date log (dissertation section 4.2.2).
+ */
     boolean mayLead(NodeName node, long disk, long committed) {
         Members before = since() > committed ? at(since() - 1).getValue() : newest();
         return Stream.of(newest(), before)
@@ -49,9 +48,8 @@ final class MembersHistory {
     }
 
     /**
-     * Why a node does not belong to the cluster, by the members that are committed: those who are
-     * not may still change.
-     */
+ * Returns the reason why a node is not a member, if any. Uses the committed membership, because a later one may be rolled back.
+ */
     Optional<Reason> objection(NodeName node, long disk, long committed) {
         Map.Entry<Long, Members> known = at(committed);
         if (known.getKey() == 0 || known.getValue().has(node, disk)) {
@@ -61,7 +59,9 @@ final class MembersHistory {
         return Optional.of(isMember ? Reason.ANOTHER_DISK : Reason.REMOVED);
     }
 
-    /** An entry is in the log: it may say who belongs to the cluster. */
+    /**
+ * Records the entry's membership if it is a configuration change.
+ */
     void note(Entry entry) {
         if (entry.kind() == Entry.Kind.MEMBERS) {
             from.put(entry.index(), Members.CODEC.decode(entry.payload()));
@@ -72,7 +72,9 @@ final class MembersHistory {
         from.tailMap(index, false).clear();
     }
 
-    /** Nobody will ask for an entry before this one any more. */
+    /**
+ * Discards the memberships that are superseded at {@code index}.
+ */
     void forget(long index) {
         from.headMap(at(index).getKey(), false).clear();
     }

@@ -2,32 +2,33 @@ package dev.portolan.control.raft;
 
 import java.util.List;
 
-/** What nodes say to each other. None expects an answer: every one may be lost. */
+/**
+ * The messages of the Raft protocol. Requests and responses are separate one-way messages, and any of them may be lost.
+ */
 public sealed interface Message {
-    /** Of the sender; that of a trial vote is the one that it would begin. */
+    /**
+ * Returns the sender's term or, in a PreVote request or grant, the term that the candidate would start.
+ */
     long term();
 
     /**
-     * Asks for a vote.
-     *
-     * @param last the end of the candidate's log
-     * @param trial only asks what the answer would be: a node that cannot win disturbs nobody
-     *     (section 9.6)
-     * @param handover the leader has asked for this election, so that it is not to be protected
-     * @param disk of the candidate
-     */
+ * A candidate's request for a vote.
+ * @param last the candidate's {@code lastLogIndex} and {@code lastLogTerm}
+ * @param trial true for a PreVote, which changes no term, so a node that cannot win does not disrupt the cluster (dissertation section 9.6)
+ * @param handover true if the leader requested this election, so voters respond even though it is active
+ * @param disk the candidate's disk ID
+ */
     record AskVote(long term, Position last, boolean trial, boolean handover, long disk)
             implements Message {}
 
     record Vote(long term, boolean trial, boolean granted, long disk) implements Message {}
 
     /**
-     * The leader's entries, or only its heartbeat.
-     *
-     * @param number of the message, rising in a term; its answer repeats it
-     * @param before the entry before the first of these
-     * @param committed up to where the log is
-     */
+ * The leader's request to append entries, or a heartbeat if there are none.
+ * @param number increases within a term, and is repeated in the response
+ * @param before {@code prevLogIndex} and {@code prevLogTerm}
+ * @param committed the leader's commit index
+ */
     record Append(long term, long number, Position before, List<Entry> entries, long committed)
             implements Message {
         public Append {
@@ -36,29 +37,33 @@ public sealed interface Message {
     }
 
     /**
-     * @param number of the message that this answers
-     * @param matches whether the follower has the entry before; if so, everything up to {@code
-     *     index} is on its disk as the leader sent it
-     * @param index otherwise one before which the logs may agree
-     */
+ * The response to AppendEntries or InstallSnapshot.
+ * @param number the request's sequence number
+ * @param matches true if the follower's log matched and the entries are durable
+ * @param index on success the follower's {@code matchIndex}, otherwise the last index at which the logs may match
+ */
     record Appended(long term, long number, boolean matches, long index, long disk)
             implements Message {}
 
-    /** Something long of the leader's is arriving here, and will be answered once it is here. */
+    /**
+ * A keepalive from a follower that is still receiving a large message and cannot respond yet.
+ */
     record Receiving(long term, long disk) implements Message {}
 
-    /** Instead of entries that the leader has dropped. */
+    /**
+ * A snapshot for a follower that needs entries the leader has compacted.
+ */
     record Install(long term, long number, Snapshot snapshot) implements Message {}
 
-    /** The leader asks the receiver to begin an election at once. */
+    /**
+ * The leader's request to start an election immediately, which completes a leadership transfer.
+ */
     record TakeOver(long term) implements Message {}
 
     /**
-     * The receiver does not belong to the cluster, or not with its disk.
-     *
-     * @param since the newest entry that is committed and by which it is so; a node that has newer
-     *     members knows better
-     */
+ * A notification that the receiver was removed or has the wrong disk ID.
+ * @param since the sender's commit index; a receiver with a later membership ignores the message
+ */
     record Excluded(long term, long since, Reason reason) implements Message {
         public enum Reason {
             REMOVED,

@@ -8,13 +8,17 @@ import dev.portolan.control.raft.Message.Excluded.Reason;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@link Message}s as bytes; the numbers are never given to anything else. */
+/**
+ * The wire encoding of a {@link Message}. Never reuse a type code.
+ */
 public final class MessageCodec {
-    /** A message holds at most so many bytes; entries are sent in as many messages as they need. */
+    /**
+ * The size limit of one message. The leader splits entries across messages as needed.
+ */
     public static final int LARGEST = 4 * 1024 * 1024;
 
     public static final WireCodec<Message> CODEC =
-            new WireCodec<>("message of Raft", MessageCodec::write, MessageCodec::read);
+            new WireCodec<>("Raft message", MessageCodec::write, MessageCodec::read);
 
     private static final int ASK_VOTE = 1;
     private static final int VOTE = 2;
@@ -25,7 +29,9 @@ public final class MessageCodec {
     private static final int EXCLUDED = 7;
     private static final int RECEIVING = 8;
 
-    /** Kind, term, length of the payload. */
+    /**
+ * The size of an entry's kind, term and payload length.
+ */
     private static final int SMALLEST_ENTRY = 1 + Long.BYTES + Integer.BYTES;
 
     private MessageCodec() {}
@@ -113,7 +119,7 @@ public final class MessageCodec {
                                     position(in), Members.CODEC.decode(in.bytes()), in.bytes()));
             case TAKE_OVER -> new Message.TakeOver(term);
             case EXCLUDED -> new Message.Excluded(term, in.natural(), in.choice(Reason.values()));
-            default -> throw in.malformed("the unknown message " + tag);
+            default -> throw in.malformed("unknown message type " + tag);
         };
     }
 

@@ -3,10 +3,9 @@ package dev.portolan.control.raft;
 import java.util.List;
 
 /**
- * What a node has to say after a {@link Raft#turn}.
- *
- * @param now at once
- * @param onceForced after everything in the log has been forced to disk
+ * The messages that the driver must send after {@link Raft#turn}.
+ * @param now messages to send right away
+ * @param onceForced messages to send only after the log has been synced
  */
 public record Outbox(List<Letter> now, List<Letter> onceForced) {
     public Outbox {

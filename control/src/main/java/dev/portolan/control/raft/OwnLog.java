@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The log of this node, what of it is committed, and who belongs to the cluster by it. It becomes a
- * copy of the leader's (section 5.3): entries are taken where the logs agree, and whatever differs
- * after that is cut off.
+ * A node's Raft log: its storage, commit index and membership history. Implements the follower side of log replication (section 5.3 of the Raft paper), which appends where the logs match and truncates conflicting entries. Not thread-safe.
  */
 final class OwnLog {
     private static final int RESTORE_BYTES = 1024 * 1024;
@@ -17,16 +15,15 @@ final class OwnLog {
     private final Log log;
     private final MembersHistory members;
 
-    /** Of this node. */
     private final long disk;
 
     private long committed;
     private Message.@Nullable Install installing;
 
     /**
-     * @param log as it is on disk
-     * @param founding the members where the log does not know better
-     */
+ * Recovers the commit index and the memberships from storage.
+ * @param founding the membership to use if storage has none
+ */
     OwnLog(Log log, Members founding, long disk) {
         this.log = log;
         this.disk = disk;
@@ -52,19 +49,20 @@ final class OwnLog {
         return log.last();
     }
 
-    /** The newest entry that is known to be committed. */
     long committed() {
         return committed;
     }
 
     /**
-     * @param index not before what the newest snapshot covers
-     */
+ * Returns an entry's index and term. The index must not precede the latest snapshot.
+ */
     Position at(long index) {
         return new Position(index, log.term(index));
     }
 
-    /** Everything up to an entry that is here is committed. */
+    /**
+ * Raises the commit index to {@code index}, which must be in this log.
+ */
     void commit(long index) {
         committed = Math.max(committed, index);
     }
@@ -74,10 +72,9 @@ final class OwnLog {
     }
 
     /**
-     * Adds entries of a leader's own.
-     *
-     * @return where the first is
-     */
+ * Appends new entries as leader.
+ * @return the position of the first one
+ */
     Position append(long term, Entry.Kind kind, List<byte[]> payloads) {
         Position first = new Position(log.last().index() + 1, term);
         List<Entry> entries = new ArrayList<>(payloads.size());
@@ -90,20 +87,22 @@ final class OwnLog {
         return first;
     }
 
-    /** Puts other members in force. */
+    /**
+ * Appends a configuration change, which takes effect immediately.
+ */
     Position append(long term, Members next) {
         return append(term, Entry.Kind.MEMBERS, List.of(Members.CODEC.encode(next)));
     }
 
     /**
-     * Takes a leader's entries.
-     *
-     * @return the answer; if it matches, true only once everything in the log is on disk
-     */
+ * Handles AppendEntries.
+ * @return the response; a successful one may be sent only after the log is synced
+ */
     Message.Appended take(Message.Append append) {
         Position before = append.before();
         if (installing != null) {
-            // What a snapshot leaves is not known before it is in: the leader need not send more.
+            // Reject without rewinding the leader, so that it pauses until the snapshot is
+            // installed.
             return refuse(append, before.index());
         }
         if (before.index() > log.last().index()) {
@@ -119,13 +118,16 @@ final class OwnLog {
     }
 
     /**
-     * @param index before which the logs may agree
-     */
+ * Builds a rejection.
+ * @param index the last index at which the logs may match
+ */
     private Message.Appended refuse(Message.Append append, long index) {
         return new Message.Appended(append.term(), append.number(), false, index, disk);
     }
 
-    /** The last entry before those of the term that the entry at {@code index} has. */
+    /**
+ * Skips back over a conflicting term, so that the leader needs one round trip per term instead of one per entry.
+ */
     private long beforeTermOf(long index) {
         long term = log.term(index);
         long before = index - 1;
@@ -135,7 +137,9 @@ final class OwnLog {
         return before;
     }
 
-    /** Adds what is not here; what is here and differs was never committed. */
+    /**
+ * Appends the entries that this log lacks. A conflicting suffix, which must be uncommitted, is truncated first.
+ */
     private void add(List<Entry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             Entry entry = entries.get(i);
@@ -146,7 +150,7 @@ final class OwnLog {
             if (differs) {
                 if (entry.index() <= committed) {
                     throw new IllegalStateException(
-                            "the leader has " + entry + " where another entry is committed");
+                            "the leader's entry " + entry + " conflicts with a committed entry");
                 }
                 log.cut(entry.index() - 1);
                 members.cut(entry.index() - 1);
@@ -161,11 +165,9 @@ final class OwnLog {
     }
 
     /**
-     * Takes a leader's snapshot, unless everything that it covers is here.
-     *
-     * @return the answer, true once everything in the log is on disk; empty while the snapshot is
-     *     {@link #installing}
-     */
+ * Handles InstallSnapshot.
+ * @return a response to send after the next sync if the log already covers the snapshot, or empty if it must be installed first
+ */
     Optional<Message.Appended> take(Message.Install install) {
         Position last = install.snapshot().last();
         if (last.index() <= committed || has(last)) {
@@ -178,12 +180,16 @@ final class OwnLog {
         return Optional.empty();
     }
 
-    /** A snapshot that is to become the state of this node: it takes nothing else until then. */
+    /**
+ * Returns the snapshot that awaits installation. AppendEntries is rejected in the meantime.
+ */
     Optional<Snapshot> installing() {
         return Optional.ofNullable(installing).map(Message.Install::snapshot);
     }
 
-    /** What was {@link #installing} is the state of this node: the answer to who has sent it. */
+    /**
+ * Resets the log to the pending snapshot, and returns the response for the leader.
+ */
     Optional<Message.Appended> installed() {
         Message.Install done = installing;
         if (done == null) {

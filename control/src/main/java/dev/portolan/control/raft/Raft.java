@@ -9,15 +9,11 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * One node's part in Raft. It is told what happened ({@link #receive}, {@link #propose}, {@link
- * #forced}, the passing of time) and in {@link #turn} says what is to be sent. All times are
- * nanoseconds since the node started. Used by one thread.
- *
- * <p>Beyond the paper: trial votes and a leader that is protected while it is heard (section 9.6),
- * a leader that steps down without a majority, changes of one member at a time (section 4.1),
- * handing over (section 3.10), reads that a majority confirms (section 6.4); and a node's word
- * counts only with the disk that the cluster knows it by, since a node that has lost its log would
- * vote twice and confirm what it does not have.
+ * One node's Raft state machine. A driver feeds it events ({@link #receive}, {@link #propose}, {@link #forced}) and calls {@link #turn} to get the messages to send. All times are nanoseconds since the node started. Not thread-safe.
+ * 
+ * <p>It includes these extensions from Ongaro's dissertation: PreVote with leader stickiness (section 9.6), CheckQuorum, single-server membership changes (4.1), leadership transfer (3.10) and ReadIndex (6.4).
+ * 
+ * <p>In addition, the membership records a disk ID for each voter, and only votes and acknowledgements with that ID count. A node that lost its disk could otherwise vote twice in a term, or be counted for entries it no longer has.
  */
 public final class Raft {
     private final NodeName self;
@@ -28,12 +24,11 @@ public final class Raft {
     private final Letters letters = new Letters();
 
     /**
-     * @param disk names what this node remembers; never {@link Member#UNKNOWN}
-     * @param log as it is on disk
-     * @param founding the members of a cluster that begins, which it does once all are there;
-     *     nobody for a node that joins one. Not looked at once the log knows better. When all of
-     *     them have lost their disks, they begin another one
-     */
+ * Creates a follower from its persistent state.
+ * @param disk the ID of this node's data directory; never {@link Member#UNKNOWN}
+ * @param log the recovered log
+ * @param founding the members of a new cluster, all of which must be up to bootstrap it, or empty for a joining node. A membership in the log takes precedence. If all initial members lose their disks, they bootstrap a new cluster
+ */
     public Raft(
             NodeName self,
             long disk,
@@ -51,9 +46,11 @@ public final class Raft {
                 new Elections(self, disk, timing, ballots, log, this.log, letters, random, now);
     }
 
-    // what happened
+    // Events
 
-    /** A message has arrived. */
+    /**
+ * Processes a message from a peer.
+ */
     public void receive(NodeName from, Message message, long now) {
         if (elections.excluded() != null) {
             return;
@@ -112,9 +109,8 @@ public final class Raft {
     }
 
     /**
-     * Part of a long message has arrived: on a slow link that is all that is heard of a node for
-     * longer than an election timeout.
-     */
+ * Treats part of a large message as contact with its sender. On a slow link, one message can take longer than an election timeout.
+ */
     public void arriving(NodeName from, long now) {
         Leading leading = elections.leading();
         if (elections.excluded() != null) {
@@ -129,10 +125,9 @@ public final class Raft {
     }
 
     /**
-     * The leader of a term was answered by an {@link Echo}.
-     *
-     * @param at when, perhaps some time ago
-     */
+ * Resets the election timer for a heartbeat that a {@link Echo} handled.
+ * @param at the time of the heartbeat, which may be in the past
+ */
     public void echoed(NodeName from, long term, long at) {
         if (term == term() && from.equals(elections.leader())) {
             elections.heard(at);
@@ -140,10 +135,9 @@ public final class Raft {
     }
 
     /**
-     * Appends commands if this node leads.
-     *
-     * @return the index of the first; empty when it does not lead, or hands over
-     */
+ * Appends commands to the leader's log.
+ * @return the position of the first, or empty if this node is not the leader or is transferring leadership
+ */
     public Optional<Position> propose(List<byte[]> commands) {
         Leading leading = elections.leading();
         return leading == null || leading.isHandingOver()
@@ -151,7 +145,9 @@ public final class Raft {
                 : Optional.of(log.append(term(), Entry.Kind.COMMAND, commands));
     }
 
-    /** Everything in the log is on disk. */
+    /**
+ * Reports that all appended entries are durable.
+ */
     public void forced() {
         Leading leading = elections.leading();
         if (leading != null) {
@@ -160,15 +156,17 @@ public final class Raft {
     }
 
     /**
-     * An entry is known to be committed, from whoever leads: everything before it here is as well.
-     */
+ * Advances the commit index to an entry that a leader has reported as committed, if this log contains it.
+ */
     public void committed(Position entry) {
         if (entry.index() > log.committed() && log.has(entry)) {
             log.commit(entry.index());
         }
     }
 
-    /** The snapshot that {@link #toInstall} gave is the state of this node. */
+    /**
+ * Reports that the state machine has been restored from {@link #toInstall}.
+ */
     public void installed(long now) {
         log.installed()
                 .ifPresent(answer -> {
@@ -181,24 +179,19 @@ public final class Raft {
     }
 
     /**
-     * The snapshot that {@link #toInstall} gave cannot be had, for instance since the node that has
-     * it is gone: whoever leads will send one again.
-     */
+ * Abandons {@link #toInstall}, for example because the node that holds its data is gone. The leader will send another snapshot.
+ */
     public void notInstalled() {
         log.notInstalled();
     }
 
-    // what is wanted of the cluster
+    // Membership changes, leadership transfer and reads
 
     /**
-     * Changes who belongs to the cluster. Nodes can join ({@link Member#joining}), also in the
-     * place of one of their name that has lost its disk; they vote once they have caught up. Of
-     * those who vote, one can go at a time, and only while enough others are heard.
-     *
-     * @param next made of the members that {@link #status} names now
-     * @return the entry that says so; empty when this node does not lead, the change before is not
-     *     committed yet, too few would be left, or this is none, or more than one: look again
-     */
+ * Proposes a membership change. A node joins as a {@link Member#joining}, possibly replacing a node of the same name that lost its disk, and is promoted once it has caught up. At most one voter can be removed at a time.
+ * @param next a membership derived from the current {@link #status}
+ * @return the position of the configuration entry, or empty if this node is not the leader, the previous change is uncommitted, no active quorum would remain, or {@code next} is not a valid single change
+ */
     public Optional<Position> change(Members next, long now) {
         return members.newest().canBecome(next) ? put(next, now) : Optional.empty();
     }
@@ -214,8 +207,8 @@ public final class Raft {
     }
 
     /**
-     * Has another node that votes take over as soon as it has everything; gives up after a while.
-     */
+ * Starts a transfer to another voter, which gets TimeoutNow once its log is up to date. The transfer is aborted after an election timeout. Returns false if it cannot start.
+ */
     public boolean handOver(NodeName to, long now) {
         Leading leading = elections.leading();
         if (leading == null || to.equals(self) || !members.newest().votes(to)) {
@@ -226,11 +219,9 @@ public final class Raft {
     }
 
     /**
-     * Begins a linearizable read: what is committed now, once {@link #isConfirmed} says yes to the
-     * ticket.
-     *
-     * @return empty when this node does not lead, or does not know yet what is committed
-     */
+ * Starts a linearizable read at the current commit index. The read may be served once {@link #isConfirmed} returns true.
+ * @return empty if this node is not the leader or has not yet committed an entry in its term
+ */
     public Optional<Ticket> read(long now) {
         Leading leading = elections.leading();
         return leading == null || !leading.hasBegun()
@@ -239,20 +230,25 @@ public final class Raft {
     }
 
     /**
-     * @param committed when the read began
-     * @param number of the last message before it
-     */
+ * A pending ReadIndex request.
+ * @param committed the last committed entry when the read started
+ * @param number the sequence number of the last request sent before the read
+ */
     public record Ticket(Position committed, long term, long number) {}
 
-    /** Whether nobody else can have led when the ticket was given. */
+    /**
+ * Returns true if a quorum has confirmed that this node was still the leader when the read started.
+ */
     public boolean isConfirmed(Ticket ticket) {
         Leading leading = elections.leading();
         return leading != null && term() == ticket.term() && leading.isConfirmed(ticket.number());
     }
 
-    // what follows from it
+    // Outputs and state
 
-    /** Does what is due, and says what is to be sent. */
+    /**
+ * Runs the timers, advances the commit index, and returns the messages to send.
+ */
     public Outbox turn(long now) {
         Leading leading = elections.leading();
         if (leading != null) {
@@ -267,9 +263,8 @@ public final class Raft {
     }
 
     /**
-     * What can be answered without asking here; true once everything in the log is on disk. What
-     * was given before holds until its term or its leader is another one.
-     */
+ * Returns a responder for heartbeats if this node is following a leader. It may be used once the log is synced, and stays valid until the term or the leader changes.
+ */
     public Optional<Echo> echo() {
         NodeName leader = elections.leader();
         boolean isFollowing =
@@ -281,67 +276,88 @@ public final class Raft {
                 : Optional.empty();
     }
 
-    /** When {@link #turn} is due if nothing happens. */
+    /**
+ * Returns the time at which {@link #turn} must be called if no event arrives.
+ */
     public long wakeAt() {
         Leading leading = elections.leading();
         return leading == null ? elections.dueAt() : leading.wakeAt();
     }
 
-    /** The newest entry that is known to be committed; to be applied once the log is on disk. */
+    /**
+ * Returns the commit index. Apply entries up to it only after the log is synced.
+ */
     public long committed() {
         return log.committed();
     }
 
     /**
-     * A snapshot that is to become the state of this node. Until {@link #installed} or {@link
-     * #notInstalled} follows, it takes nothing else and does not lead.
-     */
+ * Returns the snapshot that the driver must restore, if any. Until {@link #installed} or {@link #notInstalled} is called, this node accepts no entries and does not campaign.
+ */
     public Optional<Snapshot> toInstall() {
         return log.installing();
     }
 
-    /** Why this node does not belong to the cluster; it says nothing any more then. */
+    /**
+ * Returns the reason why this node was excluded from the cluster, if it was. An excluded node sends no messages.
+ */
     public Optional<Reason> excluded() {
         return Optional.ofNullable(elections.excluded());
     }
 
-    /** Whether this node leads, and an entry of its own term is committed. */
+    /**
+ * Returns true if this node is the leader and has committed an entry in its term.
+ */
     public boolean isLeading() {
         Leading leading = elections.leading();
         return leading != null && leading.hasBegun();
     }
 
-    /** The newest term that this node knows. */
+    /**
+ * Returns {@code currentTerm}.
+ */
     public long term() {
         return elections.term();
     }
 
-    /** Who leads in {@link #term}, as far as this node knows. */
+    /**
+ * Returns the leader of the current term, if known.
+ */
     public Optional<NodeName> leader() {
         return Optional.ofNullable(elections.leader());
     }
 
-    /** Who has not answered when this node asked for votes the last time; nobody if it did not. */
+    /**
+ * Returns the voters that did not respond to the previous campaign. Empty while a leader is known.
+ */
     public List<NodeName> silent() {
         return elections.silent();
     }
 
-    /** Who belongs to the cluster. */
+    /**
+ * Returns the latest membership, which may be uncommitted.
+ */
     public Members members() {
         return members.newest();
     }
 
-    /** The entry that put {@link #members} in force; 0 for those that the settings named. */
+    /**
+ * Returns the log index of the latest membership, or 0 if it comes from the settings.
+ */
     public long membersSince() {
         return members.since();
     }
 
-    /** Those in force at an entry that is committed and not covered by {@link #forget} yet. */
+    /**
+ * Returns the membership at a committed index that {@link #forget} has not discarded.
+ */
     public Members membersAt(long index) {
         return members.at(index).getValue();
     }
 
-    /** A snapshot covers everything up to an entry. */
+    /**
+ * Discards the membership history that a snapshot at {@code index} makes unnecessary.
+ */
     public void forget(long index) {
         members.forget(index);
     }

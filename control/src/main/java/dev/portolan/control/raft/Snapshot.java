@@ -1,16 +1,19 @@
 package dev.portolan.control.raft;
 
-/** What stands for all entries up to one. Compared by identity. */
+/**
+ * A snapshot that replaces a prefix of the Raft log. Compared by identity.
+ */
 public final class Snapshot {
     private final Position last;
     private final Members members;
     private final byte[] state;
 
     /**
-     * @param last the last entry that it covers
-     * @param members in force there
-     * @param state what the replicated state gave for it; not copied
-     */
+ * Creates a snapshot.
+ * @param last the last entry that it covers
+ * @param members the membership at that entry
+ * @param state the state machine's snapshot data, which is not copied
+ */
     public Snapshot(Position last, Members members, byte[] state) {
         this.last = last;
         this.members = members;

@@ -6,12 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a node sees the cluster.
- *
- * @param leader that it follows, or itself
- * @param committed the newest entry that it knows to be committed
- * @param since the entry that put {@code members} in force
- * @param progress of the others, known to a leader
+ * A point-in-time view of one node's Raft state.
+ * @param leader the known leader, which may be this node
+ * @param committed the highest index known to be committed
+ * @param since the log index at which the membership took effect
+ * @param progress the progress of each follower; empty unless this node is the leader
  */
 public record Status(
         NodeName self,
@@ -27,7 +26,9 @@ public record Status(
         progress = Map.copyOf(progress);
     }
 
-    /** What a node is doing. */
+    /**
+ * The Raft server state. A node in a PreVote round counts as a candidate.
+ */
     public enum Role {
         FOLLOWER,
         CANDIDATE,
@@ -35,11 +36,11 @@ public record Status(
     }
 
     /**
-     * @param match the newest entry that is known to be on its disk
-     * @param silentNanos since it was heard
-     * @param takesNanos until new entries are on its disk, the way there and back included; 0
-     *     before that is known
-     */
+ * A follower's replication progress.
+ * @param match the highest index known to be durable on the follower
+ * @param silentNanos the time since the last contact
+ * @param takesNanos the average time to replicate entries, including network and fsync, or 0 if not yet measured
+ */
     public record Progress(long match, long silentNanos, long takesNanos) {
         public Progress(long match, long silentNanos) {
             this(match, silentNanos, 0);

@@ -3,9 +3,9 @@ package dev.portolan.control.raft;
 import java.time.Duration;
 
 /**
- * @param election how long a silent leader is believed in; an election starts after once to twice
- *     this
- * @param heartbeat how often a leader speaks; at most half of the election timeout
+ * The timeouts of a Raft node.
+ * @param election the minimum time without a leader before a follower campaigns; randomized up to 1.5 times this value
+ * @param heartbeat the time between heartbeats, at most half the election timeout
  */
 public record Timing(Duration election, Duration heartbeat) {
     public Timing {

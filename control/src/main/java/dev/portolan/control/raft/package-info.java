@@ -1,8 +1,7 @@
 /**
- * Raft itself (Ongaro, Consensus: Bridging Theory and Practice, 2014): who leads, which entries are
- * committed, who belongs to the cluster. No disk, network, thread or clock: {@link
- * dev.portolan.control.raft.Raft} is told what happened and when, and says what is to be sent. It
- * runs in simulations as it runs in production.
+ * The Raft consensus algorithm: leader election, log replication and membership changes. Section numbers refer to Ongaro's dissertation, <i>Consensus: Bridging Theory and Practice</i> (2014).
+ * 
+ * <p>{@link dev.portolan.control.raft.Raft} has no disk, network, thread or clock of its own. It takes events and the current time and returns messages to send, so the same code runs in simulation and in production.
  */
 @NullMarked
 package dev.portolan.control.raft;

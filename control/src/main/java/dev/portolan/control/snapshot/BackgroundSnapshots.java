@@ -15,16 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Writes snapshots while the state goes on: to begin one costs no more than a reference to the
- * immutable state. One is written at a time, and the newest two are kept, since the log may still
- * refer to the one before the newest. Safe for use by many threads.
+ * Writes snapshots one at a time on a background thread, while the state machine continues. Keeps the two newest files, because the log may still refer to the older one. Thread-safe.
  */
 public final class BackgroundSnapshots implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundSnapshots.class);
 
     private final SnapshotFiles files;
 
-    /** A thread of the platform: to encode a large state would hold a carrier of virtual ones. */
+    /**
+ * A platform thread, because encoding a large state would occupy a carrier of virtual threads.
+ */
     private final ExecutorService writer =
             Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("snapshot-writer").factory());
@@ -38,20 +38,17 @@ public final class BackgroundSnapshots implements AutoCloseable {
     }
 
     /**
-     * Begins a snapshot, after the one that is being written, and returns at once.
-     *
-     * @param content of a value that does not change any more
-     */
+ * Queues a snapshot and returns immediately.
+ * @param content writes an immutable value
+ */
     public synchronized void begin(LogIndex index, SnapshotFiles.Content content) {
         newest = newest.handleAsync((before, failure) -> write(index, content), writer);
     }
 
     /**
-     * Waits until every snapshot that was begun is on disk. The log may drop what they cover after
-     * that, and not before.
-     *
-     * @throws SnapshotException when the newest could not be written, or not in time
-     */
+ * Waits until the latest submitted snapshot is on disk. The log must not be compacted before this returns.
+ * @throws SnapshotException if the write failed or timed out
+ */
     public void awaitWritten(Duration patience) {
         CompletableFuture<LogIndex> last;
         synchronized (this) {
@@ -62,7 +59,7 @@ public final class BackgroundSnapshots implements AutoCloseable {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof SnapshotException known
                     ? known
-                    : new SnapshotException("a snapshot was not written", e);
+                    : new SnapshotException("cannot write the snapshot", e);
         } catch (TimeoutException e) {
             throw new SnapshotException(
                     "a snapshot was not written within "
@@ -71,7 +68,7 @@ public final class BackgroundSnapshots implements AutoCloseable {
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SnapshotException("interrupted while a snapshot was written", e);
+            throw new SnapshotException("interrupted while waiting for a snapshot to be written", e);
         }
     }
 

@@ -6,11 +6,17 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** Lays content out as a snapshot file, see {@link SnapshotFormat}. For one thread. */
+/**
+ * An output stream that frames its content with the header, chunks and trailer of {@link SnapshotFormat}. Not thread-safe.
+ */
 final class ChunkWriter extends OutputStream {
-    /** Where the file grows. */
+    /**
+ * The destination of the framed bytes.
+ */
     interface Sink {
-        /** Takes all of {@code part}, which has an array. */
+        /**
+ * Writes all remaining bytes of an array-backed buffer.
+ */
         void append(ByteBuffer part) throws IOException;
     }
 
@@ -46,7 +52,9 @@ final class ChunkWriter extends OutputStream {
         }
     }
 
-    /** Ends the file; nothing can be written any more. */
+    /**
+ * Writes the last chunk and the trailer. The stream must not be used afterwards.
+ */
     SnapshotManifest finish() throws IOException {
         if (chunk.position() > 0) {
             endChunk();

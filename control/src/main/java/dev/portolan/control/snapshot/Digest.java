@@ -4,7 +4,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256 over content that comes in pieces. For one thread; ends once. */
+/**
+ * An incremental SHA-256 hash of a snapshot's content. Single-use and not thread-safe.
+ */
 final class Digest {
     private final MessageDigest sha256;
 
@@ -12,7 +14,7 @@ final class Digest {
         try {
             this.sha256 = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("this JDK has no SHA-256", e);
         }
     }
 
@@ -24,7 +26,6 @@ final class Digest {
         sha256.update(bytes);
     }
 
-    /** In hexadecimal digits. */
     String end() {
         return HexFormat.of().formatHex(sha256.digest());
     }

@@ -1,21 +1,23 @@
 package dev.portolan.control.snapshot;
 
 /**
- * What people call a file with a snapshot in it, and what they can do when it is damaged.
- *
- * @param name its path
- * @param remedy ends the sentence that says what is wrong with it
+ * The file name and operator advice used in error messages about a damaged snapshot or backup.
+ * @param name the file's path
+ * @param remedy the advice appended to each message
  */
 record Origin(String name, String remedy) {
-    /** A file of a node that goes by it. */
+    /**
+ * Returns the context for a snapshot in a node's data directory.
+ */
     static Origin ofNode(String name) {
         return new Origin(
                 name,
-                "this node does not go on with it. Remove the node from the control cluster, and"
-                        + " add it again with an empty data directory");
+                "remove this node from the control cluster, and add it again with an empty data directory");
     }
 
-    /** What is on disk is not what was written there. */
+    /**
+ * Returns an exception with the file name, the problem and the remedy.
+ */
     SnapshotException damaged(String what) {
         return new SnapshotException(name + " " + what + ": " + remedy);
     }

@@ -6,16 +6,17 @@ import dev.portolan.control.snapshot.SnapshotMessages.Message;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The snapshots of another node, asked for one message at a time. */
+/**
+ * A {@link SnapshotSource} that reads a peer's snapshots, with one request per manifest or chunk.
+ */
 public final class RemoteSnapshots implements SnapshotSource {
     private final String node;
     private final UnaryOperator<byte[]> call;
 
     /**
-     * @param node names the other node to people
-     * @param call carries a message to the other node's {@link SnapshotServer} and brings its
-     *     answer, in bounded time; throws {@link SnapshotException} where there is none
-     */
+ * @param node the peer's name, for error messages
+ * @param call sends a request to the peer's {@link SnapshotServer} and returns the response; must time out and throw {@link SnapshotException} if none arrives
+ */
     public RemoteSnapshots(String node, UnaryOperator<byte[]> call) {
         this.node = node;
         this.call = call;
@@ -44,11 +45,6 @@ public final class RemoteSnapshots implements SnapshotSource {
 
     private SnapshotException refused(Message answer) {
         return new SnapshotException(
-                "node "
-                        + node
-                        + " gives no snapshot: "
-                        + (answer instanceof SnapshotMessages.Failed failed
-                                ? failed.why()
-                                : answer));
+                "cannot fetch a snapshot from node " + node + ": " + (answer instanceof SnapshotMessages.Failed failed ? failed.why() : answer));
     }
 }

@@ -10,8 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 
 /**
- * A snapshot that stands alone, outside of a node's folder: written to wherever bytes can go, read
- * from a file anywhere. The format is that of {@link SnapshotFiles}. For one thread.
+ * A snapshot outside a node's data directory, used as the container of backups. Has the same format as {@link SnapshotFiles}, but is written to any stream and read from any path. Not thread-safe.
  */
 public final class SnapshotArchive implements AutoCloseable {
     private final SnapshotFile file;
@@ -21,9 +20,8 @@ public final class SnapshotArchive implements AutoCloseable {
     }
 
     /**
-     * Writes a snapshot to {@code target}, which stays open. What ends early lacks its trailer, and
-     * is refused by {@link #open}.
-     */
+ * Writes a snapshot to {@code target} and leaves the stream open. Truncated output lacks the trailer, so {@link #open} rejects it.
+ */
     public static SnapshotManifest write(
             LogIndex index, SnapshotFiles.Content content, OutputStream target) throws IOException {
         ChunkWriter.Sink sink =
@@ -38,13 +36,11 @@ public final class SnapshotArchive implements AutoCloseable {
     }
 
     /**
-     * Opens a file and looks at its two ends.
-     *
-     * @param remedy what to do when it is damaged; ends the sentence that says so
-     * @throws SnapshotException when it is no whole snapshot, or of a format that this version does
-     *     not know
-     * @throws IOException when it cannot be read
-     */
+ * Opens a file and validates its header and trailer.
+ * @param remedy the advice appended to error messages about damage
+ * @throws SnapshotException if the file is not a complete snapshot in a supported format
+ * @throws IOException if the file cannot be read
+ */
     public static SnapshotArchive open(Path path, String remedy) throws IOException {
         DiskFile opened = Folder.read(path);
         try {
@@ -61,9 +57,8 @@ public final class SnapshotArchive implements AutoCloseable {
     }
 
     /**
-     * The content from its beginning. Each chunk is checked before its first byte comes out, the
-     * whole before the end: reading throws a {@link SnapshotException} where it is damaged.
-     */
+ * Returns a stream of the content. Each chunk is verified before it is returned, and the digest at the end of the stream; a mismatch throws {@link SnapshotException}.
+ */
     public InputStream content() {
         return file.content();
     }

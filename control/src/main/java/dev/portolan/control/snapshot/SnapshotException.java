@@ -1,6 +1,8 @@
 package dev.portolan.control.snapshot;
 
-/** A snapshot cannot be written, read or fetched; says which one, why, and what to do. */
+/**
+ * A failure to write, read or fetch a snapshot. The message names the snapshot, the cause and the remedy.
+ */
 public final class SnapshotException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,9 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
 
-/** Brings a snapshot of another node here, chunk by chunk; it is as good as one written here. */
+/**
+ * Downloads a peer's snapshot chunk by chunk, verifies it, and stores it like a locally written one.
+ */
 public final class SnapshotFetch {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetch.class);
 
@@ -18,12 +20,10 @@ public final class SnapshotFetch {
     }
 
     /**
-     * Fetches the newest snapshot of {@code source} that covers the log up to {@code atLeast}.
-     *
-     * @return its index; empty where the source has none
-     * @throws SnapshotException when the source does not answer, or what came is not what it
-     *     promised; nothing of it stays here
-     */
+ * Fetches the source's newest snapshot if its index is at least {@code minIndex}.
+ * @return the snapshot's index, or empty if the source has no such snapshot
+ * @throws SnapshotException if the source does not respond or the data does not match the manifest; the partial file is removed
+ */
     public Optional<LogIndex> fetch(LogIndex atLeast, SnapshotSource source) {
         Optional<SnapshotManifest> newest = source.newest(atLeast);
         newest.ifPresent(manifest -> fetch(manifest, source));
@@ -39,23 +39,14 @@ public final class SnapshotFetch {
                         byte[] chunk = source.chunk(manifest.index(), number);
                         if (chunk.length != manifest.lengthOf(number)) {
                             throw new SnapshotException(
-                                    "chunk "
-                                            + number
-                                            + " of the snapshot of entry "
-                                            + manifest.index().value()
-                                            + " came with "
-                                            + chunk.length
-                                            + " bytes instead of "
-                                            + manifest.lengthOf(number));
+                                    "chunk " + number + " of the snapshot at index " + manifest.index().value() + " has " + chunk.length + " bytes, expected " + manifest.lengthOf(number));
                         }
                         digest.add(chunk);
                         target.write(chunk);
                     }
                     if (!digest.end().equals(manifest.digest())) {
                         throw new SnapshotException(
-                                "the snapshot of entry "
-                                        + manifest.index().value()
-                                        + " came otherwise than it was promised");
+                                "the fetched snapshot at index " + manifest.index().value() + " does not match the digest in its manifest");
                     }
                 });
         LOG.info(

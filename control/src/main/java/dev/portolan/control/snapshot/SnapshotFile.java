@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A complete snapshot that is read; no byte comes out of it that was not checked. For one thread.
+ * A reader for one snapshot file that returns only data whose checksum it has verified. Not thread-safe.
  */
 final class SnapshotFile implements AutoCloseable {
     private final DiskFile file;
@@ -22,12 +22,13 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     /**
-     * @throws SnapshotException when it is damaged, or of a format that this version does not know
-     */
+ * Validates the file's header, trailer and size.
+ * @throws SnapshotException if the file is damaged or in an unsupported format
+ */
     static SnapshotFile of(DiskFile file, Origin where) throws IOException {
         long size = file.size();
         if (size < SnapshotFormat.HEADER_BYTES + SnapshotFormat.TRAILER_BYTES) {
-            throw where.damaged("has " + size + " bytes only");
+            throw where.damaged("is too short (" + size + " bytes)");
         }
         SnapshotFormat.Header header =
                 SnapshotFormat.readHeader(part(file, 0, SnapshotFormat.HEADER_BYTES), where);
@@ -37,7 +38,7 @@ final class SnapshotFile implements AutoCloseable {
         try {
             manifest = SnapshotFormat.readTrailer(trailer, header, where);
         } catch (IllegalArgumentException e) {
-            throw where.damaged("contradicts itself: " + e.getMessage());
+            throw where.damaged("has an inconsistent trailer: " + e.getMessage());
         }
         if (manifest.fileBytes() != size) {
             throw where.damaged("has " + size + " bytes instead of " + manifest.fileBytes());
@@ -50,8 +51,9 @@ final class SnapshotFile implements AutoCloseable {
     }
 
     /**
-     * @throws SnapshotException when the chunk is damaged
-     */
+ * Returns the content of a chunk.
+ * @throws SnapshotException if the chunk does not exist or is damaged
+ */
     byte[] chunk(int number) throws IOException {
         if (number < 0 || number >= manifest.chunks()) {
             throw new SnapshotException(
@@ -81,7 +83,9 @@ final class SnapshotFile implements AutoCloseable {
         return content;
     }
 
-    /** The content, each chunk checked before its first byte, the whole before the end. */
+    /**
+ * Returns a stream of the content that verifies each chunk before returning it, and the digest at the end.
+ */
     InputStream content() {
         return new Content();
     }
@@ -96,7 +100,7 @@ final class SnapshotFile implements AutoCloseable {
         try {
             file.read(part, offset);
         } catch (EOFException e) {
-            throw new IOException("ends while it is read", e);
+            throw new IOException("unexpected end of file", e);
         }
         return part.flip();
     }
@@ -125,7 +129,9 @@ final class SnapshotFile implements AutoCloseable {
             return count;
         }
 
-        /** Whether there is a byte. */
+        /**
+ * Loads the next chunk if necessary. Returns false at the end of the content.
+ */
         private boolean fill() throws IOException {
             if (!chunk.hasRemaining() && next < manifest.chunks()) {
                 byte[] content = chunk(next);
@@ -136,7 +142,7 @@ final class SnapshotFile implements AutoCloseable {
             if (!chunk.hasRemaining() && !over) {
                 over = true;
                 if (!digest.end().equals(manifest.digest())) {
-                    throw where.damaged("has whole chunks that do not belong together");
+                    throw where.damaged("does not match its SHA-256 digest");
                 }
             }
             return chunk.hasRemaining();

@@ -21,10 +21,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The snapshots in a node's data directory, by the index of the last entry that is in them. A
- * snapshot is there as a whole, and stays there after a power cut, or it is not there: it is
- * written under another name, forced to disk, renamed, and the folder forced. Safe for use by many
- * threads.
+ * The snapshot files in a node's data directory, keyed by their last included log index.
+ * 
+ * <p>Writes are atomic and survive power failures: a temporary file is written, synced and renamed, and then the directory is synced. Thread-safe.
  */
 public final class SnapshotFiles implements SnapshotSource {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
@@ -37,7 +36,9 @@ public final class SnapshotFiles implements SnapshotSource {
     // guarded by this
     private final TreeSet<LogIndex> complete = new TreeSet<>();
 
-    /** What goes into a snapshot. */
+    /**
+ * A callback that writes the content of a snapshot.
+ */
     public interface Content {
         void writeTo(OutputStream target) throws IOException;
     }
@@ -48,7 +49,7 @@ public final class SnapshotFiles implements SnapshotSource {
         try {
             for (String name : disk.names()) {
                 if (name.endsWith(UNFINISHED)) {
-                    LOG.info("snapshot={} removed=true cause=\"it was not finished\"", name);
+                    LOG.info("snapshot={} removed=true cause=\"incomplete file\"", name);
                     disk.delete(name);
                 } else {
                     indexOf(name).ifPresent(complete::add);
@@ -60,30 +61,28 @@ public final class SnapshotFiles implements SnapshotSource {
     }
 
     /**
-     * The snapshots in a folder, which is made where it is missing. What a crash has left
-     * unfinished is removed.
-     *
-     * @throws UncheckedIOException when the folder cannot be used
-     */
+ * Opens a directory, creating it if necessary, and deletes temporary files left by a crash.
+ * @throws UncheckedIOException if the directory cannot be used
+ */
     public static SnapshotFiles in(Path folder) {
         try {
             return new SnapshotFiles(Folder.at(folder), SnapshotFormat.CHUNK_BYTES);
         } catch (IOException e) {
-            throw new UncheckedIOException(folder + " cannot hold snapshots", e);
+            throw new UncheckedIOException("cannot open the snapshot directory " + folder, e);
         }
     }
 
-    /** What is there, the oldest first. */
+    /**
+ * Returns the indexes of the complete snapshots in ascending order.
+ */
     public synchronized List<LogIndex> indexes() {
         return List.copyOf(complete);
     }
 
     /**
-     * Writes a snapshot; it is on disk when this returns. One that is there already is kept, since
-     * it is the same.
-     *
-     * @throws SnapshotException when it cannot be written
-     */
+ * Writes a snapshot durably. Does nothing if one exists at this index, because the content would be identical.
+ * @throws SnapshotException if the write fails
+ */
     public void write(LogIndex index, Content content) {
         if (has(index)) {
             return;
@@ -104,10 +103,7 @@ public final class SnapshotFiles implements SnapshotSource {
         } catch (IOException | UncheckedIOException e) {
             SnapshotException failure =
                     new SnapshotException(
-                            disk.describe(unfinished)
-                                    + " cannot be written ("
-                                    + e.getMessage()
-                                    + "): give the data directory more room, or another disk",
+                            disk.describe(unfinished) + " cannot be written (" + e.getMessage() + "): free up space or move the data directory to another disk",
                             e);
             removeUnfinished(unfinished, failure);
             throw failure;
@@ -121,27 +117,27 @@ public final class SnapshotFiles implements SnapshotSource {
     }
 
     /**
-     * Reads a snapshot.
-     *
-     * @throws SnapshotException when it is not there, damaged, or of a format that this version
-     *     does not know
-     */
+ * Decodes a snapshot with {@code reader}, which must consume all content.
+ * @throws SnapshotException if the snapshot is missing, damaged or in an unsupported format
+ */
     public <T> T read(LogIndex index, Function<InputStream, T> reader) {
         return with(
                 index,
                 file -> {
                     try (InputStream content = file.content()) {
                         T value = reader.apply(content);
-                        // To the end, where the whole is checked.
+                        // Reaching the end of the stream verifies the digest.
                         if (content.read() >= 0) {
-                            throw origin(index).damaged("holds more than a state");
+                            throw origin(index).damaged("has trailing data after the state");
                         }
                         return value;
                     }
                 });
     }
 
-    /** Checks every byte of a snapshot. */
+    /**
+ * Verifies all checksums of a snapshot and returns its manifest.
+ */
     public SnapshotManifest verify(LogIndex index) {
         return with(
                 index,
@@ -168,13 +164,12 @@ public final class SnapshotFiles implements SnapshotSource {
     }
 
     /**
-     * Removes the snapshots before {@code index}, once nobody can need them: the snapshot at {@code
-     * index} is there.
-     */
+ * Deletes the snapshots older than the one at {@code index}, which must exist.
+ */
     public void removeBefore(LogIndex index) {
         if (!has(index)) {
             throw new IllegalStateException(
-                    "nothing replaces the snapshots before " + index.value());
+                    "cannot delete older snapshots: there is no snapshot at index " + index.value());
         }
         List<LogIndex> old;
         synchronized (this) {
@@ -188,7 +183,7 @@ public final class SnapshotFiles implements SnapshotSource {
             disk.forceNames();
         } catch (IOException e) {
             throw new SnapshotException(
-                    disk.describe("") + " does not let old snapshots be removed", e);
+                    "cannot delete old snapshots in " + disk.describe(""), e);
         }
     }
 
@@ -212,13 +207,13 @@ public final class SnapshotFiles implements SnapshotSource {
 
     private <T> T with(LogIndex index, Action<T> action) {
         if (!has(index)) {
-            throw new SnapshotException("there is no snapshot of entry " + index.value() + " here");
+            throw new SnapshotException("there is no snapshot at index " + index.value() + " on this node");
         }
         Origin where = origin(index);
         try (DiskFile opened = disk.open(name(index))) {
             SnapshotFile file = SnapshotFile.of(opened, where);
             if (!file.manifest().index().equals(index)) {
-                throw where.damaged("is of index " + file.manifest().index().value());
+                throw where.damaged("does not match its name: the header has index " + file.manifest().index().value());
             }
             return action.run(file);
         } catch (IOException e) {

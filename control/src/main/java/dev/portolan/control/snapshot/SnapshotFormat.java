@@ -9,10 +9,8 @@ import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of a snapshot file, numbers big-endian. All chunks but the last hold as many bytes as
- * the header says, so that a chunk's place follows from its number. Every part carries a checksum
- * of everything else in it; equal states at equal indexes give equal files.
- *
+ * The layout of a snapshot file. Numbers are big-endian, and each section has its own checksum. All chunks but the last have the size given in the header, so a chunk's offset follows from its number. Equal states at the same index produce identical files.
+ * 
  * <pre>
  * header   "PTLNSNAP"  format:4  chunk bytes:4  index:8            crc32c:4
  * chunk    number:4  length:4  crc32c:4  content
@@ -44,12 +42,13 @@ final class SnapshotFormat {
     }
 
     /**
-     * @param chunkBytes of content in each chunk but the last
-     */
+ * A decoded file header.
+ * @param chunkBytes the content size of every chunk but the last
+ */
     record Header(LogIndex index, int chunkBytes) {}
 
     static Header readHeader(ByteBuffer header, Origin where) {
-        check(header, BEGIN, where, "does not begin as a snapshot does");
+        check(header, BEGIN, where, "has no valid snapshot header");
         int format = header.getInt();
         if (format != FORMAT) {
             throw new SnapshotException(
@@ -63,7 +62,7 @@ final class SnapshotFormat {
         int chunkBytes = header.getInt();
         long index = header.getLong();
         if (index < 0 || chunkBytes < 1 || chunkBytes > LARGEST_CHUNK) {
-            throw where.damaged("has chunks of " + chunkBytes + " bytes and index " + index);
+            throw where.damaged("has an invalid header with chunk size " + chunkBytes + " and index " + index);
         }
         return new Header(new LogIndex(index), chunkBytes);
     }
@@ -76,7 +75,9 @@ final class SnapshotFormat {
                 .flip();
     }
 
-    /** Over the number, the length and the content. */
+    /**
+ * Returns the CRC32C of a chunk's number, length and content.
+ */
     static int checksum(int number, ByteBuffer content) {
         CRC32C crc = new CRC32C();
         crc.update(
@@ -99,7 +100,7 @@ final class SnapshotFormat {
     }
 
     static SnapshotManifest readTrailer(ByteBuffer trailer, Header header, Origin where) {
-        check(trailer, END, where, "does not end as a snapshot does");
+        check(trailer, END, where, "has no valid snapshot trailer");
         int chunks = trailer.getInt();
         long bytes = trailer.getLong();
         byte[] digest = new byte[DIGEST_BYTES];

@@ -3,12 +3,11 @@ package dev.portolan.control.snapshot;
 import dev.portolan.control.log.LogIndex;
 
 /**
- * What a snapshot consists of.
- *
- * @param index the last entry of the log that is in it
- * @param chunkBytes of content in each chunk but the last
- * @param bytes of content
- * @param digest SHA-256 of the content, in hexadecimal digits
+ * The size, chunking and digest of a snapshot, used to download and verify it.
+ * @param index the last log entry included
+ * @param chunkBytes the content size of every chunk but the last
+ * @param bytes the total content size
+ * @param digest the SHA-256 of the content, in hexadecimal
  */
 public record SnapshotManifest(
         LogIndex index, int chunkBytes, int chunks, long bytes, String digest) {
@@ -18,16 +17,20 @@ public record SnapshotManifest(
                 || bytes < 0
                 || chunks != (bytes + chunkBytes - 1) / chunkBytes) {
             throw new IllegalArgumentException(
-                    chunks + " chunks of " + chunkBytes + " bytes do not make " + bytes);
+                    "invalid manifest: " + chunks + " chunks of " + chunkBytes + " bytes for a total of " + bytes);
         }
     }
 
-    /** How much content a chunk has. */
+    /**
+ * Returns the number of content bytes in a chunk.
+ */
     int lengthOf(int chunk) {
         return (int) Math.min(chunkBytes, bytes - (long) chunk * chunkBytes);
     }
 
-    /** Of the whole file. */
+    /**
+ * Returns the size of the file, including headers and trailer.
+ */
     long fileBytes() {
         return SnapshotFormat.HEADER_BYTES
                 + bytes

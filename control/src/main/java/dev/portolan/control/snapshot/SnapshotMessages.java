@@ -8,8 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * What nodes say to each other about snapshots, as bytes: a format, a tag, and big-endian fields. A
- * change gets a new format; a node answers a format that it does not know with {@link Failed}.
+ * The wire protocol for snapshot downloads. A message is a format version, a tag and big-endian fields. Any change needs a new version; a node responds to an unknown version with {@link Failed}.
  */
 final class SnapshotMessages {
     private static final byte FORMAT = 1;
@@ -22,10 +21,14 @@ final class SnapshotMessages {
 
     sealed interface Message {}
 
-    /** Asks for {@link SnapshotSource#newest}. */
+    /**
+ * The request for {@link SnapshotSource#newest}.
+ */
     record Newest(LogIndex atLeast) implements Message {}
 
-    /** Asks for {@link SnapshotSource#chunk}. */
+    /**
+ * The request for {@link SnapshotSource#chunk}.
+ */
     record Chunk(LogIndex index, int number) implements Message {}
 
     record Has(SnapshotManifest manifest) implements Message {}
@@ -61,18 +64,16 @@ final class SnapshotMessages {
     }
 
     /**
-     * @throws SnapshotException when the bytes are no message that this version knows
-     */
+ * Decodes a message.
+ * @throws SnapshotException if it is malformed or unknown to this version
+ */
     static Message decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         try {
             byte format = in.get();
             if (format != FORMAT) {
                 throw new SnapshotException(
-                        "a message about snapshots has format "
-                                + format
-                                + ", this version knows "
-                                + FORMAT);
+                        "snapshot message has format " + format + ", this version reads " + FORMAT);
             }
             byte tag = in.get();
             return switch (tag) {
@@ -84,10 +85,10 @@ final class SnapshotMessages {
                 case FAILED -> new Failed(new String(rest(in), StandardCharsets.UTF_8));
                 default ->
                         throw new SnapshotException(
-                                "there is no message " + tag + " about snapshots in this version");
+                                "unknown snapshot message tag " + tag);
             };
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new SnapshotException("a message about snapshots is malformed", e);
+            throw new SnapshotException("malformed snapshot message", e);
         }
     }
 

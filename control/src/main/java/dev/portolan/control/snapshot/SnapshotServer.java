@@ -2,7 +2,9 @@ package dev.portolan.control.snapshot;
 
 import dev.portolan.control.snapshot.SnapshotMessages.Message;
 
-/** Answers what other nodes ask about this node's snapshots. Safe for use by many threads. */
+/**
+ * Serves this node's snapshot manifests and chunks to its peers. Thread-safe.
+ */
 public final class SnapshotServer {
     private final SnapshotSource source;
 
@@ -10,7 +12,9 @@ public final class SnapshotServer {
         this.source = source;
     }
 
-    /** The answer to one message of {@link RemoteSnapshots}; reads the disk. Never throws. */
+    /**
+ * Handles one request from a {@link RemoteSnapshots}. Blocks on disk reads, and returns failures as error responses.
+ */
     public byte[] answer(byte[] request) {
         return SnapshotMessages.encode(reply(request));
     }
@@ -26,7 +30,7 @@ public final class SnapshotServer {
                         new SnapshotMessages.Content(source.chunk(chunk.index(), chunk.number()));
                 case Message other ->
                         new SnapshotMessages.Failed(
-                                other.getClass().getSimpleName() + " is no question");
+                                other.getClass().getSimpleName() + " is not a request");
             };
         } catch (SnapshotException e) {
             return new SnapshotMessages.Failed(String.valueOf(e.getMessage()));

@@ -5,21 +5,18 @@ import dev.portolan.control.log.LogIndex;
 import java.util.Optional;
 
 /**
- * Somebody who has snapshots: this node's folder, or another node. Blocking, each call bounded in
- * time. Safe for use by many threads.
+ * A source of snapshots: the local directory or a peer. Calls block for a bounded time. Implementations are thread-safe.
  */
 public interface SnapshotSource {
     /**
-     * The newest snapshot, if it covers the log up to {@code atLeast}.
-     *
-     * @throws SnapshotException when that cannot be found out
-     */
+ * Returns the manifest of the newest snapshot if its index is at least {@code minIndex}.
+ * @throws SnapshotException if the source cannot be read
+ */
     Optional<SnapshotManifest> newest(LogIndex atLeast);
 
     /**
-     * The content of one chunk.
-     *
-     * @throws SnapshotException when it is not there any more, or damaged
-     */
+ * Returns the content of one chunk.
+ * @throws SnapshotException if the snapshot has been deleted or the chunk is damaged
+ */
     byte[] chunk(LogIndex index, int number);
 }

@@ -1,7 +1,5 @@
 /**
- * Snapshots of the state as files of our own: written in the background from an immutable state, in
- * chunks with checksums, complete or not there, and fetched chunk by chunk by a node that lacks
- * them. The library's own snapshot of the log names one of these files and holds nothing else.
+ * Snapshot files of the state machine. They are written atomically in the background, in checksummed chunks, and a node that lacks one downloads it from a peer chunk by chunk. The Raft log's own snapshot holds only a reference to such a file.
  */
 @NullMarked
 package dev.portolan.control.snapshot;

@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the nodes have agreed on about the state machine itself. Immutable.
- *
- * @param level in force
- * @param reports the highest level that each node knows, by the node's name
+ * The replicated configuration of the state machine itself: its feature level and retention limits. Immutable.
+ * @param level the active feature level
+ * @param reports the highest level that each node supports, by node name
  */
 record Agreement(FeatureLevel level, SortedTree<String, FeatureLevel> reports, Limits limits) {
     static Agreement initial(Limits limits) {
@@ -18,7 +17,6 @@ record Agreement(FeatureLevel level, SortedTree<String, FeatureLevel> reports, L
         return new Agreement(level, reports, changed);
     }
 
-    /** As before any node has said what it knows. */
     Agreement withoutReports() {
         return new Agreement(level, SortedTree.empty(), limits);
     }
@@ -27,7 +25,9 @@ record Agreement(FeatureLevel level, SortedTree<String, FeatureLevel> reports, L
         return new Agreement(level, reports.put(report.node(), report.level()), limits);
     }
 
-    /** At the level that is asked for if it is higher and all nodes know it. */
+    /**
+ * Returns a copy at the requested level if that level is higher and all listed nodes support it, dropping the reports of other nodes. Otherwise returns this.
+ */
     Agreement with(Command.RaiseLevel raise) {
         if (level.includes(raise.level()) || !allKnow(raise.level(), raise.nodes())) {
             return this;

@@ -5,10 +5,9 @@ import dev.portolan.model.resource.WatchEvent;
 import java.util.List;
 
 /**
- * One step of the state machine.
- *
- * @param next the state afterwards; the same instance where nothing changed
- * @param events one for each object changed, in the order of their revisions
+ * The effect of applying one command: the next state, the result for the proposer, and the watch events.
+ * @param next the new state; the same instance if nothing changed
+ * @param events one event per changed object, in revision order
  */
 public record Applied(FederationState next, Result result, List<WatchEvent> events) {
     public Applied {

@@ -20,8 +20,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Reads what {@link BinaryWriter} wrote. Throws {@link FormatException} for anything else, and
- * {@link UncheckedIOException} where the source fails.
+ * Decodes the primitives of stored commands and snapshots, as written by {@link BinaryWriter}. Throws {@link FormatException} for malformed input and {@link UncheckedIOException} if the source fails.
  */
 final class BinaryReader {
     private static final VarHandle INT =
@@ -30,7 +29,7 @@ final class BinaryReader {
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int BUFFER = 64 * 1024;
 
-    // Of all nodes' commands: names come again and again.
+    // Shared by all readers, because the same few names recur in every command.
     private static final KnownNames<ResourceType> TYPES = new KnownNames<>();
     private static final KnownNames<Namespace> NAMESPACES = new KnownNames<>();
     private static final KnownNames<String> CLIENTS = new KnownNames<>();
@@ -41,14 +40,18 @@ final class BinaryReader {
     private int next;
     private int end;
 
-    /** Bytes of the source that stood in the buffer before what is in it now. */
+    /**
+ * The offset of the buffer's first byte in the source.
+ */
     private long passed;
 
     BinaryReader(byte[] bytes) {
         this(bytes, bytes.length, InputStream.nullInputStream(), bytes.length);
     }
 
-    /** Of a source whose end is not known; nothing else may be read from it. */
+    /**
+ * Creates a reader for a stream of unknown length. The reader buffers ahead, so it must be the stream's only consumer.
+ */
     BinaryReader(InputStream in) {
         this(new byte[BUFFER], 0, in, Long.MAX_VALUE);
     }
@@ -79,12 +82,14 @@ final class BinaryReader {
         return value;
     }
 
-    /** A number of elements that the rest can hold. */
+    /**
+ * Reads an element count and checks it against the remaining input.
+ */
     int count() {
         int count = integer();
         if (count < 0 || count > size - position()) {
             throw new FormatException(
-                    "at byte " + position() + ": " + count + " elements cannot follow");
+                    "at byte " + position() + ": invalid element count " + count);
         }
         return count;
     }
@@ -109,7 +114,9 @@ final class BinaryReader {
         return new String(buffer, next - count, count, StandardCharsets.UTF_8);
     }
 
-    /** The name of a client: one instance for all of its requests. */
+    /**
+ * Reads a client name, interned so that the client's requests share one instance.
+ */
     String client() {
         return known(CLIENTS, 1, this::text);
     }
@@ -140,14 +147,16 @@ final class BinaryReader {
         try {
             if (next < end || rest.read() >= 0) {
                 throw new FormatException(
-                        "goes on after byte " + position() + ", where it is over");
+                        "unexpected trailing data after byte " + position());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** What {@code reader} makes of the next texts, or an equal value that was made before. */
+    /**
+ * Returns the cached value for the next {@code stringCount} strings, or decodes it with {@code reader} and caches it. Bypasses the cache if the strings are not fully buffered.
+ */
     private <T> T known(KnownNames<T> names, int texts, Supplier<T> reader) {
         int from = next;
         int to = from;
@@ -176,7 +185,9 @@ final class BinaryReader {
         return passed + next;
     }
 
-    /** Has the next bytes in the buffer, which is large enough for them. */
+    /**
+ * Ensures that the next {@code count} bytes are in the buffer. They must fit its capacity.
+ */
     private void need(int count) {
         if (end - next < count) {
             fill(count);
@@ -204,7 +215,8 @@ final class BinaryReader {
     private byte[] large(int count) {
         int buffered = end - next;
         try {
-            // Grows as the bytes come, and so not beyond what there is.
+            // readNBytes allocates as data arrives, so a corrupt length cannot cause a huge
+            // allocation.
             byte[] further = rest.readNBytes(count - buffered);
             byte[] all = new byte[buffered + further.length];
             System.arraycopy(buffer, next, all, 0, buffered);
@@ -221,6 +233,6 @@ final class BinaryReader {
     }
 
     private static FormatException endsAt(long position) {
-        return new FormatException("ends at byte " + position + ", too early");
+        return new FormatException("unexpected end of data at byte " + position);
     }
 }

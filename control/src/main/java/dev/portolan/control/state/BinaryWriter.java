@@ -14,8 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Writes the stored formats: big-endian numbers, text and documents as UTF-8 behind their length.
- * Throws {@link UncheckedIOException} where the target fails.
+ * Encodes the primitives of stored commands and snapshots: big-endian numbers, and length-prefixed bytes and UTF-8 strings. Throws {@link UncheckedIOException} if the target fails.
  */
 final class BinaryWriter {
     private final DataOutputStream out;

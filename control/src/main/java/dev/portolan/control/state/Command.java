@@ -16,15 +16,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Everything that can change the state. A new case gets the next tag in {@link CommandCodec}; a tag
- * is never reused.
+ * A command of the replicated state machine, the only way to change its state. A new command takes the next tag in {@link CommandCodec}; tags are never reused.
  */
 public sealed interface Command {
-    /** All writes or none. */
+    /**
+ * Applies a list of writes atomically.
+ */
     record Transact(List<Write> writes) implements Command {
         /**
-         * @throws IllegalArgumentException when there is no write, or two of them are of one object
-         */
+ * @throws IllegalArgumentException if there are no writes, or two have the same key
+ */
         public Transact {
             writes = List.copyOf(writes);
             if (writes.isEmpty()) {
@@ -46,10 +47,14 @@ public sealed interface Command {
         }
     }
 
-    /** Puts a placement in force if its clusters still have the room. */
+    /**
+ * Stores a Placement if its member clusters still have the capacity.
+ */
     record CommitPlan(PlanCommitter.Commit commit) implements Command {}
 
-    /** Moves the right to write a group, see {@link dev.portolan.model.volume.EpochBook#raise}. */
+    /**
+ * Advances a volume group's fencing epoch and assigns its primary; see {@link dev.portolan.model.volume.EpochBook#raise}.
+ */
     record RaiseEpoch(
             GroupName group,
             Epoch expected,
@@ -59,18 +64,19 @@ public sealed interface Command {
             Term term)
             implements Command {}
 
-    /** Takes or renews a lease until {@code now + ttl}; {@code now} is the caller's time. */
+    /**
+ * Acquires or renews a lease until {@code now + ttl}. The caller supplies the time, which keeps the state machine deterministic.
+ */
     record AcquireLease(String name, String holder, Duration ttl, Instant now) implements Command {
         private static final Duration LONGEST = Duration.ofDays(366);
 
         /**
-         * @throws IllegalArgumentException when the time to live is not above zero and at most 366
-         *     days
-         */
+ * @throws IllegalArgumentException if the TTL is not positive or exceeds 366 days
+ */
         public AcquireLease {
             if (ttl.isNegative() || ttl.isZero() || ttl.compareTo(LONGEST) > 0) {
                 throw new IllegalArgumentException(
-                        "a lease lives for 1 ns to 366 days, not " + ttl);
+                        "a lease TTL must be between 1 ns and 366 days, not " + ttl);
             }
         }
 
@@ -79,42 +85,48 @@ public sealed interface Command {
         }
     }
 
-    /** Gives a lease back. */
+    /**
+ * Releases a lease if {@code holder} holds it.
+ */
     record ReleaseLease(String name, String holder) implements Command {}
 
-    /** Changes no object: the first command of a leader, by which everybody learns its term. */
+    /**
+ * Records a new leader's term, which fences earlier leaders. Changes no object.
+ */
     record BeginTerm(Term term) implements Command {}
 
-    /** Puts limits in force on all replicas. */
+    /**
+ * Sets the retention limits on all replicas.
+ */
     record Configure(Limits limits) implements Command {}
 
-    /** A node says up to which feature level its version can go. */
+    /**
+ * Records the highest feature level that a node supports.
+ */
     record ReportLevel(String node, FeatureLevel level) implements Command {}
 
     /**
-     * Puts a feature level in force, if that is higher than the one in force and every node has
-     * reported that it can do it.
-     *
-     * @param nodes all nodes of the control cluster
-     */
+ * Activates a higher feature level if every node has reported support for it.
+ * @param nodes the names of all control nodes
+ */
     record RaiseLevel(FeatureLevel level, List<String> nodes) implements Command {
         public RaiseLevel {
             nodes = List.copyOf(nodes);
             if (nodes.isEmpty()) {
-                throw new IllegalArgumentException("a control cluster has at least one node");
+                throw new IllegalArgumentException("a control cluster must have at least one node");
             }
         }
     }
 
     /**
-     * Gives a client a name under which it sends requests, {@link Result.Opened}. Takes effect each
-     * time that it is applied: a name is given to nobody twice.
-     *
-     * @param label begins the name, for people
-     */
+ * Opens a client session and returns its unique name in {@link Result.Opened}. This command is not deduplicated: each application opens a new session.
+ * @param label a human-readable prefix for the name
+ */
     record OpenClient(String label) implements Command {}
 
-    /** The feature level from which on the command may be sent. */
+    /**
+ * Returns the lowest feature level at which this command may be proposed.
+ */
     default FeatureLevel needs() {
         return this instanceof OpenClient ? FeatureLevel.OPENED_CLIENTS : FeatureLevel.FIRST;
     }

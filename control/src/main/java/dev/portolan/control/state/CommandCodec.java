@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The stored format of commands. A change of it gets a new number; older numbers are read for ever.
+ * The binary format of commands in the log. Any change needs a new format version, and old versions must stay readable.
  */
 public final class CommandCodec {
     private static final int FORMAT = 1;
@@ -100,8 +100,9 @@ public final class CommandCodec {
     }
 
     /**
-     * @throws FormatException when the bytes are no request that this version knows
-     */
+ * Decodes a log entry.
+ * @throws FormatException if it is malformed or unknown to this version
+ */
     public static Request decode(byte[] bytes) {
         BinaryReader in = new BinaryReader(bytes);
         int format = in.tag();
@@ -126,7 +127,7 @@ public final class CommandCodec {
                     case OPEN_CLIENT -> new Command.OpenClient(in.text());
                     default ->
                             throw new FormatException(
-                                    "there is no command " + tag + " in this version");
+                                    "unknown command tag " + tag);
                 };
         in.end();
         return new Request(id, command);
@@ -171,7 +172,7 @@ public final class CommandCodec {
             case CREATE -> new Write.Create(in.key(), Document.packed(in.bytes()));
             case UPDATE -> new Write.Update(in.key(), Document.packed(in.bytes()), revision(in));
             case DELETE -> new Write.Delete(in.key(), revision(in));
-            default -> throw new FormatException("there is no write " + tag + " in this version");
+            default -> throw new FormatException("unknown write tag " + tag);
         };
     }
 
@@ -228,7 +229,9 @@ public final class CommandCodec {
         return new Command.AcquireLease(name, holder, ttl, now);
     }
 
-    /** A level that this version does not know is none of its commands. */
+    /**
+ * Decodes a level change, and fails if this version does not support the level.
+ */
     private static Command.RaiseLevel raiseLevel(BinaryReader in) {
         FeatureLevel level = new FeatureLevel(in.integer()).known();
         int count = in.count();

@@ -7,7 +7,11 @@ import dev.portolan.model.volume.EpochBook.Grant;
 import java.util.List;
 import java.util.Optional;
 
-/** Moves the right to write a group to the next epoch, once for each. */
+/**
+ * Applies {@link Command.RaiseEpoch} as a compare-and-set on a volume group's fencing epoch, so that each epoch has only one primary. Refuses commands from an older leader term.
+ * 
+ * <p>Refusal messages are stored in snapshots, so their text must not change.
+ */
 final class EpochCheck {
     private EpochCheck() {}
 

@@ -25,31 +25,32 @@ public record FeatureLevel(int value) implements Comparable<FeatureLevel> {
     public static final FeatureLevel BOUNDED_MEMORY = new FeatureLevel(4);
     public static final FeatureLevel PREVIOUS_VERSIONS = new FeatureLevel(5);
 
-    /** The highest that this version knows. */
+    /**
+ * The highest level that this version supports.
+ */
     public static final FeatureLevel NEWEST = PREVIOUS_VERSIONS;
 
     public FeatureLevel {
         if (value < 1) {
-            throw new IllegalArgumentException("feature levels begin at 1, not at " + value);
+            throw new IllegalArgumentException("a feature level must be at least 1, not " + value);
         }
     }
 
-    /** Whether what {@code other} brings is in force at this level. */
+    /**
+ * Returns true if this level is at least {@code other}.
+ */
     public boolean includes(FeatureLevel other) {
         return value >= other.value;
     }
 
     /**
-     * @throws FormatException when this version does not know the level
-     */
+ * Returns this level.
+ * @throws FormatException if this version does not support it
+ */
     FeatureLevel known() {
         if (!NEWEST.includes(this)) {
             throw new FormatException(
-                    "the control cluster is at feature level "
-                            + value
-                            + ", this version knows levels up to "
-                            + NEWEST.value
-                            + ": start a newer version on this node");
+                    "the control cluster is at feature level " + value + ", but this version supports only up to " + NEWEST.value + ": start a newer version on this node");
         }
         return this;
     }

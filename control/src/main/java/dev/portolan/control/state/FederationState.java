@@ -18,10 +18,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Everything that the control cluster remembers, at one point of its log: objects with their
- * history, reservations, epochs, leases, and the requests that were applied. Immutable, and a
- * change shares with its predecessor all but what differs, so that a reader keeps a consistent view
- * for as long as it likes. Safe for use by many threads.
+ * The state of the replicated state machine at one log index: objects and their history, capacity reservations, volume epochs, leases and client sessions.
+ * 
+ * <p>Immutable and thread-safe. Successive states share structure, so a reader can hold a consistent view cheaply.
  */
 public final class FederationState {
     private final Revision revision;
@@ -58,12 +57,16 @@ public final class FederationState {
         this.agreement = agreement;
     }
 
-    /** The state before the first command of a log. */
+    /**
+ * Returns the initial state of a new log.
+ */
     public static FederationState empty() {
         return empty(Limits.INITIAL);
     }
 
-    /** The state before the first command where there is no log and so nobody to agree with. */
+    /**
+ * Returns an initial state with custom limits, for stores without replication. Replicas must change limits through {@link Command.Configure}.
+ */
     public static FederationState empty(Limits limits) {
         return new FederationState(
                 Revision.ZERO,
@@ -79,9 +82,8 @@ public final class FederationState {
     }
 
     /**
-     * Applies a request once: a repetition changes nothing and has the result of the first time,
-     * and one that may be a repetition is refused as {@link Result.Forgotten}.
-     */
+ * Applies a request at most once. A duplicate changes nothing and returns the cached result. A request outside the deduplication window is refused with {@link Result.Forgotten}.
+ */
     public Applied apply(Request request) {
         if (request.command() instanceof Command.OpenClient open) {
             return open(open);
@@ -101,14 +103,15 @@ public final class FederationState {
     }
 
     /**
-     * As {@link #apply(Request)}, for an entry that a leader of {@code leaderTerm} has put into the
-     * log.
-     */
+ * Advances to the term of the log entry, then applies its request like {@link #apply(Request)}.
+ */
     public Applied apply(Term leaderTerm, Request request) {
         return atTerm(leaderTerm).apply(request);
     }
 
-    /** Applies a command. Never throws for a command that could be constructed. */
+    /**
+ * Applies a command without deduplication. Refusals are results; no constructible command causes an exception.
+ */
     public Applied apply(Command command) {
         return switch (command) {
             case Command.Transact transact -> Transaction.apply(this, transact);
@@ -125,29 +128,30 @@ public final class FederationState {
     }
 
     /**
-     * The result of a request that was applied, {@link Result.Forgotten} where that is not known;
-     * empty for a request that is new.
-     */
+ * Returns the cached result of an applied request, {@link Result.Forgotten} if it is outside the deduplication window, or empty if it is new.
+ */
     public Optional<Result> resultOf(RequestId id) {
         return requests.find(id, level().includes(FeatureLevel.OPENED_CLIENTS));
     }
 
-    /** Whether requests of a client are told from repetitions. */
     public boolean knowsClient(String client) {
         return requests.knows(client);
     }
 
-    /** The feature level in force. */
+    /**
+ * Returns the active feature level.
+ */
     public FeatureLevel level() {
         return agreement.level();
     }
 
-    /** The level that a node has reported to know. */
+    /**
+ * Returns the highest feature level that a node has reported to support.
+ */
     public Optional<FeatureLevel> reportOf(String node) {
         return agreement.reports().get(node);
     }
 
-    /** What is remembered of the past. */
     public Limits limits() {
         return agreement.limits();
     }
@@ -156,7 +160,9 @@ public final class FederationState {
         return revision;
     }
 
-    /** The highest term of a leader that has been seen. */
+    /**
+ * Returns the highest leader term applied so far.
+ */
     public Term term() {
         return term;
     }
@@ -166,9 +172,8 @@ public final class FederationState {
     }
 
     /**
-     * The objects of a type in one namespace, or ({@link Namespace#NONE}) in all, in the order of
-     * their keys.
-     */
+ * Returns the objects of a type in key order, from one namespace or, for {@link Namespace#NONE}, from all.
+ */
     public List<StoredObject> list(ResourceType type, Namespace namespace) {
         List<StoredObject> found = new ArrayList<>();
         objects.visitFrom(
@@ -186,9 +191,8 @@ public final class FederationState {
     }
 
     /**
-     * As {@link #list}, at a revision of the past; empty when the history does not reach back to
-     * it.
-     */
+ * Lists objects as of a past revision by undoing later changes. Returns empty if the revision is compacted or in the future.
+ */
     public Optional<List<StoredObject>> listAt(
             ResourceType type, Namespace namespace, Revision past) {
         if (!history.reaches(past) || past.isAfter(revision)) {
@@ -207,7 +211,9 @@ public final class FederationState {
         return Optional.of(List.copyOf(found.values()));
     }
 
-    /** Every type that has an object. */
+    /**
+ * Returns the resource types that have at least one object.
+ */
     public List<ResourceType> types() {
         List<ResourceType> types = new ArrayList<>();
         ResourceType from = new ResourceType("", "");
@@ -222,17 +228,23 @@ public final class FederationState {
         }
     }
 
-    /** All changes after {@code from}; empty when the history does not reach back to it. */
+    /**
+ * Returns all changes after {@code from}, or empty if some have been compacted.
+ */
     public Optional<List<WatchEvent>> changesAfter(Revision from) {
         return history.reaches(from) ? Optional.of(history.after(from)) : Optional.empty();
     }
 
-    /** The oldest revision from which a watch can start. */
+    /**
+ * Returns the oldest revision from which a watch can start.
+ */
     public Revision floor() {
         return history.floor();
     }
 
-    /** The right to write a group. */
+    /**
+ * Returns the current epoch and primary of a volume group.
+ */
     public Optional<Grant> grant(GroupName group) {
         return grants.get(group);
     }
@@ -241,7 +253,9 @@ public final class FederationState {
         return leases.get(name);
     }
 
-    /** How many objects there are. */
+    /**
+ * Returns the number of objects.
+ */
     public int size() {
         return objects.size();
     }
@@ -279,13 +293,12 @@ public final class FederationState {
     }
 
     /**
-     * The state after one object has been created or replaced; the revision rises by one.
-     *
-     * @param before the object as it is in this state
-     */
+ * Creates or replaces an object at the next revision.
+ * @param before the current version of the object, if any
+ */
     Change store(ResourceKey name, Optional<StoredObject> before, Document content) {
         Revision now = revision.next();
-        // Versions of one object share its key.
+        // Share one key instance between all versions of an object.
         ResourceKey key = before.map(StoredObject::key).orElse(name);
         StoredObject after =
                 new StoredObject(key, before.map(StoredObject::created).orElse(now), now, content);
@@ -310,7 +323,9 @@ public final class FederationState {
                 event);
     }
 
-    /** The state after one object has been removed; the revision rises by one. */
+    /**
+ * Removes an object at the next revision.
+ */
     Change remove(StoredObject last) {
         Revision now = revision.next();
         WatchEvent event = new WatchEvent(WatchEvent.Type.DELETED, now, last, Optional.of(last));
@@ -329,7 +344,9 @@ public final class FederationState {
                 event);
     }
 
-    /** The state after a leader's term has been seen; terms never fall. */
+    /**
+ * Returns this state with its term raised to {@code leaderTerm}. The term never decreases.
+ */
     FederationState atTerm(Term seen) {
         return seen.compareTo(term) <= 0
                 ? this
@@ -394,6 +411,8 @@ public final class FederationState {
         return new Applied(next, Result.DONE, List.of());
     }
 
-    /** A state and the one change that led to it. */
+    /**
+ * A new state and the single event that produced it.
+ */
     record Change(FederationState next, WatchEvent event) {}
 }

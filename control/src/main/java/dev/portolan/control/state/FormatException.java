@@ -1,6 +1,8 @@
 package dev.portolan.control.state;
 
-/** Stored bytes that this version cannot read: damaged, or written by a newer one. */
+/**
+ * A failure to decode a stored command or snapshot, because it is corrupt or was written by a newer version.
+ */
 public final class FormatException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

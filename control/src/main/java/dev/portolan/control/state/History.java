@@ -26,7 +26,9 @@ record History(
 
     static final History EMPTY = at(Revision.ZERO);
 
-    /** Says what is needed to drop the event without a look at it: it is long out of the cache. */
+    /**
+ * An event with a copy of its revision and sizes. Eviction reads only these, which avoids CPU cache misses on the old event.
+ */
     record Change(
             WatchEvent event, long revision, long weight, long memoryBytes, long retainedBytes) {
         static Change of(WatchEvent event) {
@@ -41,12 +43,16 @@ record History(
         }
     }
 
-    /** No changes after {@code floor} are known. */
+    /**
+ * Returns an empty history that starts after the given revision.
+ */
     static History at(Revision floor) {
         return new History(Timeline.empty(), floor, 0, 0, 0);
     }
 
-    /** With a newer change, and without the oldest ones beyond the limits. */
+    /**
+ * Adds a change and evicts the oldest changes that exceed the limits.
+ */
     History with(WatchEvent event, Limits limits) {
         Change change = Change.of(event);
         return new History(
@@ -59,9 +65,8 @@ record History(
     }
 
     /**
-     * Adds a change, and also bounds the memory once {@link FeatureLevel#BOUNDED_MEMORY} is in
-     * force.
-     */
+ * Adds a change, and also bounds the memory once {@link FeatureLevel#BOUNDED_MEMORY} is active.
+ */
     History with(WatchEvent event, Agreement agreement) {
         Limits limits = agreement.limits();
         History next = with(event, limits);
@@ -111,7 +116,9 @@ record History(
         return found;
     }
 
-    /** All that are known. */
+    /**
+ * Returns all retained events, oldest first.
+ */
     List<WatchEvent> events() {
         return after(Revision.ZERO);
     }

@@ -6,9 +6,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Values of short texts that were read before, so that objects share the few names that stand in
- * all of them, and equal names are found equal without a look at their letters. Forgets what it has
- * no place for. Safe for use by many threads.
+ * An interning cache from encoded bytes to decoded names, such as namespaces and resource types. Objects then share one instance of each name, and equality checks succeed by identity. Direct-mapped: a collision replaces the older entry. Thread-safe.
  */
 final class KnownNames<T> {
     private static final int PLACES = 1024;

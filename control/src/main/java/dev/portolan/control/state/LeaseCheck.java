@@ -5,7 +5,9 @@ import dev.portolan.model.control.LeaseBook.Lease;
 import java.util.List;
 import java.util.Optional;
 
-/** Who holds a lease, by the times that the callers name. */
+/**
+ * Applies the commands that acquire, renew and release leases. Expiry is judged by the time in the command, never by a local clock. A renewal never shortens a lease.
+ */
 final class LeaseCheck {
     private LeaseCheck() {}
 

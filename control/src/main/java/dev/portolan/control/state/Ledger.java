@@ -24,14 +24,11 @@ import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 
 /**
- * What is reserved on each cluster: kept up with every change of a MemberCluster or Placement, so
- * that a commit looks at the clusters that it names and at nothing else. Immutable. Objects that do
- * not have the shape of the model count for nothing.
- *
- * @param offers allocatable − foreign of each cluster
- * @param claims of each placement, by cluster: max(reserved, observed)
- * @param totals of the claims on each cluster
- * @param quotas what namespaces have reserved, and may
+ * The capacity and reservations of each member cluster. Updated incrementally on every change of a MemberCluster or Placement, so that committing a plan examines only the clusters in the plan. Malformed objects are ignored. Immutable.
+ * @param offers each cluster's allocatable resources minus foreign usage (pods that Portolan did not place)
+ * @param claims the usage of each Placement
+ * @param totals the sum charged to all Placements on each cluster
+ * @param quotas the reservations and quotas of each namespace
  */
 record Ledger(
         SortedTree<ClusterName, ResourceVector> offers,
@@ -45,18 +42,18 @@ record Ledger(
     private static final long LARGEST = 1L << 50;
 
     /**
-     * What one placement takes.
-     *
-     * @param reserved by its decision
-     * @param claimed max(reserved, observed)
-     */
+ * The resources that one Placement occupies on each cluster.
+ * @param reserved the per-replica request times the assigned replicas
+ * @param claimed the larger of the reservation and the observed usage
+ */
     record Claims(
             Map<ClusterName, ResourceVector> reserved, Map<ClusterName, ResourceVector> claimed) {
         static final Claims NONE = new Claims(Map.of(), Map.of());
 
         /**
-         * @throws ArithmeticException when a request times its replicas is beyond all measure
-         */
+ * Computes the usage of a Placement.
+ * @throws ArithmeticException if the request times the replicas overflows
+ */
         static Claims of(Placement placement) {
             Map<ClusterName, ResourceVector> reserved = new TreeMap<>();
             placement
@@ -80,7 +77,9 @@ record Ledger(
             return reserved.getOrDefault(cluster, ResourceVector.ZERO);
         }
 
-        /** On all clusters together. */
+        /**
+ * Returns the sum of the reservations on all clusters.
+ */
         ResourceVector reservedInAll() {
             ResourceVector sum = ResourceVector.ZERO;
             for (ResourceVector share : reserved.values()) {
@@ -94,7 +93,9 @@ record Ledger(
         }
     }
 
-    /** The ledger after one object has changed; {@code after} is null where it was removed. */
+    /**
+ * Returns the ledger updated for a changed object; {@code after} is null for a deletion.
+ */
     Ledger with(ResourceKey key, @Nullable StoredObject after) {
         if (key.type().equals(ResourceType.MEMBER_CLUSTERS)) {
             return withOffer(key, after);
@@ -112,9 +113,8 @@ record Ledger(
     }
 
     /**
-     * What {@code placement} asks for beyond what it has and beyond what is free; empty where it
-     * may be committed.
-     */
+ * Returns the resources for which the proposal exceeds both its current reservation and the free capacity. An empty list means that it fits.
+ */
     List<Shortage> shortages(ResourceKey placement, Claims wanted) {
         Claims current = claims.get(placement).orElse(Claims.NONE);
         List<Shortage> shortages = new ArrayList<>();
@@ -133,19 +133,17 @@ record Ledger(
     }
 
     /**
-     * What {@code placement} would reserve beyond the quotas of its namespace; empty where it may
-     * be committed.
-     *
-     * @param members the clusters that it names
-     */
+ * Returns the namespace quotas that the proposal would exceed.
+ * @param members the member clusters in the proposal
+ */
     List<Excess> excesses(ResourceKey placement, Claims wanted, List<MemberCluster> members) {
         return quotas.excesses(
                 placement.namespace(), claims.get(placement).orElse(Claims.NONE), wanted, members);
     }
 
     /**
-     * What a cluster has for a placement: allocatable − foreign − what the other placements claim.
-     */
+ * Returns a cluster's capacity minus the usage charged to all other Placements.
+ */
     ResourceVector freeFor(ResourceKey placement, ClusterName cluster) {
         ResourceVector own = claims.get(placement).orElse(Claims.NONE).claimedOn(cluster);
         ResourceVector total = totals.get(cluster).orElse(ResourceVector.ZERO);
@@ -222,7 +220,9 @@ record Ledger(
         return resources;
     }
 
-    /** Cut to what can be summed up. */
+    /**
+ * Clamps every amount to plus or minus {@link #LARGEST}.
+ */
     static ResourceVector limited(ResourceVector amounts) {
         LongUnaryOperator limit = amount -> Math.clamp(amount, -LARGEST, LARGEST);
         Map<String, Long> extended = new TreeMap<>();

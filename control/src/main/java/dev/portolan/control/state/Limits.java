@@ -1,30 +1,22 @@
 package dev.portolan.control.state;
 
 /**
- * How much of the past is remembered. A part of the state, changed by {@link Command.Configure},
- * and so the same on every replica whatever its settings say.
- *
- * @param historyChanges the most changes that watches and reads of the past can go back
- * @param historyBytes about how much of their content; the newest change is always kept
- * @param requestsPerClient how many of a client's newest requests are told from repetitions
- * @param clients how many clients are known, those that were heard of last
+ * The bounds on the watch history and on request deduplication. They are replicated state, set by {@link Command.Configure}, so all replicas evict identically regardless of their local settings.
+ * @param historyChanges the maximum number of changes retained for watches and reads at past revisions
+ * @param historyBytes their approximate maximum size; the newest change is always retained
+ * @param requestsPerClient the number of recent requests that are deduplicated per session
+ * @param clients the maximum number of sessions; the least recently used is evicted
  */
 public record Limits(int historyChanges, long historyBytes, int requestsPerClient, int clients) {
-    /** In force in a new control cluster. */
+    /**
+ * The limits of a new control cluster.
+ */
     public static final Limits INITIAL = new Limits(10_000, 256L << 20, 1024, 32);
 
     public Limits {
         if (historyChanges < 1 || historyBytes < 1 || requestsPerClient < 1 || clients < 1) {
             throw new IllegalArgumentException(
-                    "each limit is at least 1, not "
-                            + historyChanges
-                            + " changes, "
-                            + historyBytes
-                            + " bytes, "
-                            + requestsPerClient
-                            + " requests, "
-                            + clients
-                            + " clients");
+                    "each limit must be at least 1, but got " + historyChanges + " changes, " + historyBytes + " bytes, " + requestsPerClient + " requests, " + clients + " clients");
         }
     }
 

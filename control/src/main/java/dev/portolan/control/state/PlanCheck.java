@@ -18,10 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The re-check of a plan at its place in the log: the term, the revisions that it was decided on,
- * and for every cluster on which it grows, whether the room is still there, and for what it adds,
- * whether the quotas of its namespace admit it. A plan that shrinks or stays on a cluster is never
- * refused for it.
+ * Applies {@link Command.CommitPlan} with optimistic concurrency control. Revalidates the scheduler's plan against the current state: the leader term, the revisions it was based on, the capacity of each cluster on which it grows, and the namespace's quotas. A reservation that stays the same or shrinks is never refused for capacity.
+ * 
+ * <p>Refusal messages are stored in snapshots, so their text must not change.
  */
 final class PlanCheck {
     private PlanCheck() {}

@@ -20,18 +20,17 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * What the placements of each namespace have reserved, and the quotas that hold there: a part of
- * the {@link Ledger}, kept up in the same way. What pods are seen using does not count, so that the
- * surge of an update needs no quota. Immutable.
- *
- * @param quotas by their keys; those that cannot be read count for nothing
- * @param reserved of each namespace with placements
+ * The part of the {@link Ledger} that tracks each namespace's reservations and PlacementQuotas. Observed pod usage is not counted, so the surge of a rolling update needs no quota. Immutable.
+ * @param quotas the quotas by key; malformed ones are ignored
+ * @param reserved the totals of each namespace that has Placements
  */
 record Quotas(
         SortedTree<ResourceKey, PlacementQuota> quotas, SortedTree<Namespace, Sums> reserved) {
     static final Quotas EMPTY = new Quotas(SortedTree.empty(), SortedTree.empty());
 
-    /** What a namespace has reserved on all clusters together, and on each. */
+    /**
+ * A namespace's reservations, in total and per cluster.
+ */
     record Sums(ResourceVector inAll, SortedTree<ClusterName, ResourceVector> on) {
         static final Sums ZERO = new Sums(ResourceVector.ZERO, SortedTree.empty());
 
@@ -53,7 +52,9 @@ record Quotas(
         }
     }
 
-    /** After a quota has changed; {@code after} is null where it was removed. */
+    /**
+ * Returns the ledger updated for a changed quota; {@code after} is null for a deletion.
+ */
     Quotas with(ResourceKey quota, @Nullable StoredObject after) {
         return new Quotas(
                 Optional.ofNullable(after)
@@ -63,7 +64,9 @@ record Quotas(
                 reserved);
     }
 
-    /** After a placement has changed. */
+    /**
+ * Returns the ledger updated for a changed Placement.
+ */
     Quotas with(Namespace namespace, Ledger.Claims before, Ledger.Claims now) {
         if (namespace.isNone() || before.reserved().equals(now.reserved())) {
             return this;
@@ -76,7 +79,6 @@ record Quotas(
                         : reserved.put(namespace, sums));
     }
 
-    /** Whether a namespace has any quota. */
     boolean hold(Namespace namespace) {
         return !of(namespace).isEmpty();
     }
@@ -98,9 +100,8 @@ record Quotas(
     }
 
     /**
-     * The limits that do not admit what a placement adds. Where it has no more pods than before it
-     * is not held to them: neither a lower quota nor a move takes away what runs.
-     */
+ * Returns the limits that a proposed Placement would exceed. A limit applies only if the pod count in its scope grows, so running replicas can stay or move after a quota is lowered.
+ */
     List<Excess> excesses(
             Namespace namespace,
             Ledger.Claims had,

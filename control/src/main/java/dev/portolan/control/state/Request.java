@@ -1,4 +1,6 @@
 package dev.portolan.control.state;
 
-/** What an entry of the log holds: a command, and the name under which it takes effect once. */
+/**
+ * The payload of a log entry: a command, and the ID by which retries are deduplicated.
+ */
 public record Request(RequestId id, Command command) {}

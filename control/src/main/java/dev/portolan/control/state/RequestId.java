@@ -1,19 +1,15 @@
 package dev.portolan.control.state;
 
 /**
- * Names one request for ever, so that it takes effect once however often it is sent.
- *
- * @param client one run of one process; never used again by another
- * @param sequence rises by one with each request of the client
+ * The unique ID of a request. Retries reuse it, so that the state machine applies the request at most once.
+ * @param client the session name, which belongs to one run of one process and is never reused
+ * @param sequence the request's number within the session, starting at 1
  */
 public record RequestId(String client, long sequence) {
     public RequestId {
         if (client.isEmpty() || sequence < 1) {
             throw new IllegalArgumentException(
-                    "a request needs a client and a sequence from 1, not "
-                            + client
-                            + "/"
-                            + sequence);
+                    "a request ID needs a client name and a positive sequence number, not " + client + "/" + sequence);
         }
     }
 

@@ -9,30 +9,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The results of the newest requests of each client. Immutable. Of each client {@link
- * Limits#requestsPerClient} sequences are remembered; of the clients, the {@link Limits#clients}
- * that were heard of last. What lies before that is {@link Result.Forgotten}: never executed, since
- * it may have been.
- *
- * @param clients by name
- * @param tick counts requests
- * @param opened counts clients that were opened; makes their names unique
+ * The session table that deduplicates retried requests (Raft dissertation, section 6.3). Caches the last {@link Limits#requestsPerClient} results for each of the {@link Limits#clients} most recently used sessions. An older request may already have been applied, so it is refused with {@link Result.Forgotten}. Immutable.
+ * @param clients the sessions by name
+ * @param tick a logical clock that counts requests
+ * @param opened the number of sessions opened so far, which makes their names unique
  */
 record Requests(SortedTree<String, Client> clients, long tick, long opened) {
     static final Requests NONE = new Requests(SortedTree.empty(), 0, 0);
 
-    /** Results hold whole objects, so their number alone would allow 1.5 GiB. */
+    /**
+ * Results hold whole objects, so a limit on their number alone would allow 1.5 GiB.
+ */
     private static final long MAX_BYTES_PER_CLIENT = 16L << 20;
 
     private static final Comparator<Client> BY_AGE = Comparator.comparingLong(Client::heard);
 
     /**
-     * @param heard the tick at which it was heard of last
-     * @param highest the highest sequence seen
-     * @param floor sequences up to this one are forgotten; never falls, so that what was forgotten
-     *     stays so when the limits grow
-     * @param bytes the memory of the objects in the results
-     */
+ * One client's cached results.
+ * @param heard the tick of the client's last request
+ * @param highest the highest sequence number applied
+ * @param floor the sequence number up to which results are evicted; never decreases, even if the limits grow
+ * @param bytes the memory of the objects in the results
+ */
     record Client(
             String name,
             long heard,
@@ -93,11 +91,9 @@ record Requests(SortedTree<String, Client> clients, long tick, long opened) {
     }
 
     /**
-     * The result of a request that was applied before; {@link Result.Forgotten} where it is not
-     * known whether it was; empty for a request that is new.
-     *
-     * @param onlyOpened whether requests of clients that were not opened are refused
-     */
+ * Returns the cached result of an applied request, {@link Result.Forgotten} if it is outside the deduplication window, or empty if it is new.
+ * @param onlyOpened true to refuse requests from clients without a session
+ */
     Optional<Result> find(RequestId id, boolean onlyOpened) {
         Optional<Client> client = clients.get(id.client());
         if (client.isEmpty()) {
@@ -117,14 +113,18 @@ record Requests(SortedTree<String, Client> clients, long tick, long opened) {
                 limits);
     }
 
-    /** With a client of a name that nobody has had before. */
+    /**
+ * Adds a session with a name that has never been used.
+ */
     Requests open(String label, Limits limits) {
         String name = label + "#" + (opened + 1);
         Client client = new Client(name, tick + 1, 0, 0, Timeline.empty());
         return new Requests(clients, tick, opened + 1).with(client, limits);
     }
 
-    /** The client that was heard of last. */
+    /**
+ * Returns the name of the most recently used session.
+ */
     String newest() {
         return Collections.max(clients.values(), BY_AGE).name();
     }
@@ -138,9 +138,8 @@ record Requests(SortedTree<String, Client> clients, long tick, long opened) {
     }
 
     /**
-     * The same clients with nothing remembered but that it may have taken effect, and so many names
-     * left out before the next client's.
-     */
+ * Returns the same sessions with all results evicted, and advances the counter for session names by {@code skippedIds}.
+ */
     Requests forgotten(long names) {
         SortedTree<String, Client> known = SortedTree.empty();
         for (Client client : clients.values()) {

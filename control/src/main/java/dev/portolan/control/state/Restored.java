@@ -16,41 +16,30 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The state with which a control cluster begins again from a copy of an earlier one. What happened
- * after the copy is forgotten here, but not by clients and members, so that no number that may have
- * been given out since is given out for something else.
- *
- * <ul>
- *   <li><b>Objects</b> are those of the copy. Each counts as changed: its revision rises by as much
- *       as the state's, since a member never takes a lower revision over a higher one.
- *   <li><b>History</b> begins anew: watches and reads from before end with {@code EXPIRED}.
- *   <li><b>The term</b> rises past every leader that there may have been since; members refuse the
- *       older ones. The log that this state is put into must begin at this term.
- *   <li><b>Epochs</b> of volumes stay, marked as {@link Grant#restored}, and their leases are gone:
- *       before anybody writes, the members are asked who did last. A higher epoch would make a
- *       primary give up what it has written since its last generation.
- *   <li><b>Other leases</b> stay, and run out by the times that they name.
- *   <li><b>Clients</b> stay known, their requests count as forgotten: never executed again. New
- *       clients get names that nobody can have had.
- *   <li><b>Reservations, limits and the feature level</b> stay; nodes report their levels anew.
- * </ul>
+ * Derives the initial state of a new control cluster from a backup. Clients and member clusters may have seen revisions, terms and session names issued after the backup, so these counters jump ahead to avoid reuse. <ul> <li><b>Objects</b> keep their content. Their revisions jump with the state's, because a member cluster never accepts a lower revision over a higher one. <li><b>History</b> is cleared. Watches and reads at earlier revisions fail with {@code EXPIRED}. <li><b>The term</b> jumps past any leader elected since, so member clusters reject those leaders. The new log must start at this term. <li><b>Volume epochs</b> are kept and marked {@link Grant#restored}, and their leases are deleted. Writing resumes only after the member clusters report the last writer. Raising the epoch would make a primary discard its writes since its last generation. <li><b>Other leases</b> are kept and expire normally. <li><b>Sessions</b> are kept without results, so their old requests are refused. New sessions get unused names. <li><b>Reservations, limits and the feature level</b> are kept. Nodes report their levels again. </ul>
  */
 public final class Restored {
-    /** More than there are leaders, or starts of a node, between a copy and its use. */
+    /**
+ * Larger than any plausible number of elections or node starts between a backup and its restore.
+ */
     static final long SKIPPED = 1L << 20;
 
-    /** In which there are fewer than {@link #SKIPPED} changes, year in, year out. */
+    /**
+ * A period in which, on long-term average, fewer than {@link #SKIPPED} changes happen.
+ */
     private static final Duration STEP = Duration.ofMinutes(10);
 
-    /** A DNS serial may rise by less than 2^31 at once (RFC 1982). */
+    /**
+ * The revision is also the DNS serial, which must increase by less than 2^31 at once (RFC 1982).
+ */
     private static final long MOST_STEPS = (1L << 30) / SKIPPED;
 
     private Restored() {}
 
     /**
-     * @param age how long ago the copy was taken: the revision rises by 2^20 for every ten minutes
-     *     that have begun, by 2^30 at most
-     */
+ * Returns the initial state for a restore.
+ * @param age the age of the backup; the revision jumps by 2^20 per started ten minutes, up to 2^30
+ */
     public static FederationState from(FederationState copy, Duration age) {
         long skipped = Math.clamp(age.dividedBy(STEP) + 1, 1, MOST_STEPS) * SKIPPED;
         Revision now = later(copy.revision(), skipped);

@@ -5,37 +5,49 @@ import dev.portolan.model.placement.PlanCommitter;
 import dev.portolan.model.resource.WriteOutcome;
 import dev.portolan.model.volume.EpochBook;
 
-/** What became of a command. */
+/**
+ * The state machine's response to a {@link Command}.
+ */
 public sealed interface Result {
-    /** Of {@link Command.Transact}. */
+    /**
+ * The result of {@link Command.Transact}.
+ */
     record Wrote(WriteOutcome outcome) implements Result {}
 
-    /** Of {@link Command.CommitPlan}. */
+    /**
+ * The result of {@link Command.CommitPlan}.
+ */
     record Planned(PlanCommitter.Outcome outcome) implements Result {}
 
-    /** Of {@link Command.RaiseEpoch}. */
+    /**
+ * The result of {@link Command.RaiseEpoch}.
+ */
     record Epochs(EpochBook.Outcome outcome) implements Result {}
 
-    /** Of {@link Command.AcquireLease}: the lease in force. */
+    /**
+ * The result of {@link Command.AcquireLease}: the current lease, which may belong to another holder.
+ */
     record Leased(LeaseBook.Lease lease) implements Result {}
 
-    /** Of commands that have nothing to tell. */
+    /**
+ * The result of a command that returns no value.
+ */
     record Done() implements Result {}
 
     /**
-     * Nothing was done: the request is older than what is remembered of its client, or nothing is
-     * remembered of the client any more, so that it may have taken effect before.
-     */
+ * A refusal because the request is outside the deduplication window or its session was evicted. An earlier attempt may have been applied.
+ */
     record Forgotten(RequestId id) implements Result {}
 
     /**
-     * Of {@link Command.OpenClient}.
-     *
-     * @param client names its requests from now on
-     */
+ * The result of {@link Command.OpenClient}.
+ * @param client the session name to use in each {@link RequestId}
+ */
     record Opened(String client) implements Result {}
 
-    /** Nothing was done: the command belongs to a feature level that is not in force. */
+    /**
+ * A refusal because the command requires a feature level that is not active yet.
+ */
     record NotYet(FeatureLevel needed) implements Result {}
 
     Result DONE = new Done();

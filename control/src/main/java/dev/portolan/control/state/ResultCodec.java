@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** The stored format of results inside a snapshot; objects are named by their revision. */
+/**
+ * The binary format of cached command results in a snapshot. Objects are stored as references, by revision.
+ */
 final class ResultCodec {
     private static final int WRITTEN = 1;
     private static final int ALREADY_EXISTS = 2;
@@ -40,7 +42,9 @@ final class ResultCodec {
 
     private ResultCodec() {}
 
-    /** The objects that a result holds. */
+    /**
+ * Returns the object versions that a snapshot must include for this result.
+ */
     static List<StoredObject> objects(Result result) {
         if (!(result instanceof Result.Wrote wrote)) {
             return List.of();
@@ -115,7 +119,7 @@ final class ResultCodec {
             case FORGOTTEN -> new Result.Forgotten(new RequestId(in.text(), in.number()));
             case OPENED -> new Result.Opened(in.text());
             case NOT_YET -> new Result.NotYet(new FeatureLevel(in.integer()));
-            default -> throw new FormatException("there is no result " + tag + " in this version");
+            default -> throw new FormatException("unknown result tag " + tag);
         };
     }
 

@@ -21,12 +21,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The stored format of a whole state. Equal states give equal bytes. Every version of an object
- * stands in it once: a revision names it. A change of the format gets a new number; older numbers
- * are read for ever. What a node writes is read by every node of the same feature level.
+ * The binary format of a {@link FederationState}. Equal states encode to identical bytes. Each object version is stored once and referenced by its revision.
+ * 
+ * <p>Any change needs a new format version, and old versions must stay readable. All nodes at the same feature level can read each other's snapshots.
  */
 public final class SnapshotCodec {
-    /** Without levels and limits; clients have no floor. */
+    /**
+ * The first format, without feature levels, limits, or the evicted sequence of sessions.
+ */
     private static final int FORMAT_1 = 1;
 
     private static final int FORMAT = 2;
@@ -40,10 +42,9 @@ public final class SnapshotCodec {
     }
 
     /**
-     * Writes a state piece by piece.
-     *
-     * @throws java.io.UncheckedIOException when {@code target} fails
-     */
+ * Streams a state to {@code target}.
+ * @throws java.io.UncheckedIOException if writing fails
+ */
     public static void write(FederationState state, OutputStream target) {
         BinaryWriter out = new BinaryWriter(target);
         out.tag(FORMAT);
@@ -63,18 +64,18 @@ public final class SnapshotCodec {
     }
 
     /**
-     * @throws FormatException when the bytes are no snapshot that this version knows
-     */
+ * Decodes a state.
+ * @throws FormatException if the data is malformed or in an unsupported format
+ */
     public static FederationState decode(byte[] bytes) {
         return read(new BinaryReader(bytes));
     }
 
     /**
-     * Reads a state piece by piece.
-     *
-     * @throws FormatException when it is no snapshot that this version knows
-     * @throws java.io.UncheckedIOException when {@code source} fails
-     */
+ * Reads a state from a stream.
+ * @throws FormatException if the data is malformed or in an unsupported format
+ * @throws java.io.UncheckedIOException if reading fails
+ */
     public static FederationState read(InputStream source) {
         return read(new BinaryReader(source));
     }
@@ -194,7 +195,7 @@ public final class SnapshotCodec {
         try {
             return SortedTree.ofAscending(objects);
         } catch (IllegalArgumentException e) {
-            throw new FormatException("the snapshot's objects are not in order", e);
+            throw new FormatException("the snapshot's objects are not sorted by key", e);
         }
     }
 
@@ -296,7 +297,7 @@ public final class SnapshotCodec {
         StoredObject object = versions.get(revision);
         if (object == null) {
             throw new FormatException(
-                    "the snapshot names revision " + revision + ", but has no object of it");
+                    "the snapshot refers to a missing object at revision " + revision);
         }
         return object;
     }
@@ -314,7 +315,7 @@ public final class SnapshotCodec {
             case 1 -> WatchEvent.Type.ADDED;
             case 2 -> WatchEvent.Type.MODIFIED;
             case 3 -> WatchEvent.Type.DELETED;
-            default -> throw new FormatException("there is no change " + tag + " in this version");
+            default -> throw new FormatException("unknown watch event tag " + tag);
         };
     }
 }

@@ -9,9 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * An immutable sorted map that shares structure between its versions: a change copies one path from
- * the root, so that an old version costs nothing but what differs. A B+ tree; get, put and remove
- * take logarithmic time. Nodes are wide, since what costs is memory that is not in the cache.
+ * An immutable sorted map, implemented as a B+ tree with path copying so that versions share structure. Get, put and remove take logarithmic time. Nodes are wide because CPU cache misses dominate the cost.
  */
 final class SortedTree<K extends Comparable<? super K>, V> {
     private static final SortedTree<?, ?> EMPTY =
@@ -29,16 +27,15 @@ final class SortedTree<K extends Comparable<? super K>, V> {
     }
 
     /**
-     * A tree of entries whose keys ascend, in linear time.
-     *
-     * @throws IllegalArgumentException when they do not
-     */
+ * Builds a map from sorted entries in linear time.
+ * @throws IllegalArgumentException if the keys are not strictly ascending
+ */
     static <K extends Comparable<? super K>, V> SortedTree<K, V> ofAscending(
             List<Map.Entry<K, V>> entries) {
         for (int i = 1; i < entries.size(); i++) {
             if (entries.get(i - 1).getKey().compareTo(entries.get(i).getKey()) >= 0) {
                 throw new IllegalArgumentException(
-                        entries.get(i).getKey() + " follows " + entries.get(i - 1).getKey());
+                        "keys must be strictly ascending: " + entries.get(i).getKey() + " follows " + entries.get(i - 1).getKey());
             }
         }
         if (entries.isEmpty()) {
@@ -105,7 +102,9 @@ final class SortedTree<K extends Comparable<? super K>, V> {
         return next.width() == 0 ? empty() : new SortedTree<>(next);
     }
 
-    /** The entry with the smallest key that is not below {@code key}. */
+    /**
+ * Returns the entry with the smallest key greater than or equal to {@code key}.
+ */
     Optional<Map.Entry<K, V>> ceiling(K key) {
         List<Map.Entry<K, V>> found = new ArrayList<>(1);
         visitFrom(
@@ -117,7 +116,9 @@ final class SortedTree<K extends Comparable<? super K>, V> {
         return found.stream().findFirst();
     }
 
-    /** The entry with the smallest key. */
+    /**
+ * Returns the entry with the smallest key.
+ */
     Optional<Map.Entry<K, V>> first() {
         TreeNode<K, V> node = root;
         while (node instanceof TreeBranch<K, V> branch) {
@@ -128,13 +129,15 @@ final class SortedTree<K extends Comparable<? super K>, V> {
     }
 
     /**
-     * Visits entries in ascending order from {@code key} on, until {@code visitor} returns false.
-     */
+ * Visits entries in ascending order, starting at {@code key}, until {@code visitor} returns false.
+ */
     void visitFrom(K key, BiPredicate<K, V> visitor) {
         var _ = root.visit(key, visitor);
     }
 
-    /** All values in ascending order of their keys. */
+    /**
+ * Returns all values in key order.
+ */
     List<V> values() {
         List<V> values = new ArrayList<>(size());
         root.collect(values);

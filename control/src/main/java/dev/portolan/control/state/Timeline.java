@@ -6,21 +6,24 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The newest of many values that are numbered from 1, such as changes and requests. Immutable.
- * Shares structure between its versions like {@link SortedTree}, and costs less where numbers
- * mostly rise and the lowest are dropped. Fewer than {@link TimelinePage#WIDTH} of the dropped
- * values stay in memory for a while.
+ * An immutable sliding window of values keyed by a positive sequence number, such as watch events by revision.
+ * 
+ * <p>Versions share structure like those of {@link SortedTree}, but appending at the top and dropping from the bottom are cheaper. Fewer than {@link TimelinePage#WIDTH} dropped values stay reachable until their page is dropped.
  */
 final class Timeline<V> {
     private static final Timeline<?> EMPTY =
             new Timeline<>(SortedTree.empty(), TimelinePage.of(0), 0, 0);
 
-    /** By their positions. Each has a value that counts. */
+    /**
+ * All pages but the newest, by page index. Each holds at least one live value.
+ */
     private final SortedTree<Long, TimelinePage<V>> older;
 
     private final TimelinePage<V> newest;
 
-    /** Values up to this number do not count any more. */
+    /**
+ * Values up to and including this sequence number are logically removed.
+ */
     private final long dropped;
 
     private final int size;
@@ -51,25 +54,27 @@ final class Timeline<V> {
                 : Optional.ofNullable(page(TimelinePage.positionOf(number)).get(number));
     }
 
-    /** The value with the lowest number. */
+    /**
+ * Returns the value with the lowest sequence number.
+ */
     Optional<V> first() {
         return Optional.ofNullable(first(older).firstAfter(dropped));
     }
 
-    /** Returns the number of the first value. The timeline must not be empty. */
+    /**
+ * Returns the lowest sequence number. The window must not be empty.
+ */
     long firstNumber() {
         return first(older).firstNumberAfter(dropped);
     }
 
     /**
-     * With one value more.
-     *
-     * @throws IllegalArgumentException when the number has a value, or is not above all that were
-     *     dropped
-     */
+ * Returns a window with the value added.
+ * @throws IllegalArgumentException if the sequence number is in use or in the dropped range
+ */
     Timeline<V> with(long number, V value) {
         if (number <= dropped || get(number).isPresent()) {
-            throw new IllegalArgumentException("number " + number + " has had its value");
+            throw new IllegalArgumentException("sequence number " + number + " is in use or was dropped");
         }
         long position = TimelinePage.positionOf(number);
         TimelinePage<V> page = page(position).with(number, value);
@@ -81,7 +86,9 @@ final class Timeline<V> {
                 turned ? older.put(newest.position(), newest) : older, page, dropped, size + 1);
     }
 
-    /** Without the values up to a number; they cannot be put back. */
+    /**
+ * Returns a window without the values up to and including {@code sequence}. These numbers cannot be used again.
+ */
     Timeline<V> after(long number) {
         if (number <= dropped) {
             return this;
@@ -99,7 +106,9 @@ final class Timeline<V> {
         }
     }
 
-    /** Visits the values above a number in ascending order. */
+    /**
+ * Visits the values above {@code sequence} in ascending order.
+ */
     void visitAfter(long number, ObjLongConsumer<V> visitor) {
         long from = Math.max(number, dropped);
         older.visitFrom(
@@ -111,7 +120,9 @@ final class Timeline<V> {
         newest.visitAfter(from, visitor);
     }
 
-    /** All values in ascending order of their numbers. */
+    /**
+ * Returns all values in sequence order.
+ */
     List<V> values() {
         List<V> values = new ArrayList<>(size);
         visitAfter(dropped, (value, number) -> values.add(value));

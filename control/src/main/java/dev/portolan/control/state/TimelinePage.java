@@ -4,7 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.ObjLongConsumer;
 
-/** The values of {@link #WIDTH} neighbouring numbers in a {@link Timeline}. Immutable. */
+/**
+ * A page of a {@link Timeline}, with one slot for each of {@link #WIDTH} consecutive sequence numbers. Immutable.
+ */
 final class TimelinePage<V> {
     static final int WIDTH = 16;
 
@@ -16,12 +18,10 @@ final class TimelinePage<V> {
         this.values = values;
     }
 
-    /** One without values. */
     static <V> TimelinePage<V> of(long position) {
         return new TimelinePage<>(position, new @Nullable Object[WIDTH]);
     }
 
-    /** Of the page on which a number stands. */
     static long positionOf(long number) {
         return number / WIDTH;
     }
@@ -53,7 +53,9 @@ final class TimelinePage<V> {
         return slot < WIDTH ? at(slot) : null;
     }
 
-    /** Returns the number of the value that {@link #firstAfter} finds. */
+    /**
+ * Returns the sequence number of the value that {@link #firstAfter} finds.
+ */
     long firstNumberAfter(long number) {
         return position * WIDTH + usedSlotAfter(number);
     }

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All writes of a transaction, or none: every precondition is looked at before the first change.
+ * Applies {@link Command.Transact} atomically: all preconditions are checked before the first write.
  */
 final class Transaction {
     private Transaction() {}
 
     static Applied apply(FederationState state, Command.Transact transact) {
-        // No two writes are of one object, so that none changes what another one finds.
+        // The writes have distinct keys, so no write affects another's precondition.
         List<Optional<StoredObject>> found = new ArrayList<>(transact.writes().size());
         for (Write write : transact.writes()) {
             Optional<StoredObject> actual = state.get(write.key());
@@ -63,7 +63,9 @@ final class Transaction {
                 .map(revision -> new WriteOutcome.Conflict(actual.get(), revision));
     }
 
-    /** Empty for an update that changes nothing. */
+    /**
+ * Applies one write. Returns empty for an update that changes nothing.
+ */
     private static Optional<FederationState.Change> change(
             FederationState state, Write write, Optional<StoredObject> before) {
         return switch (write) {

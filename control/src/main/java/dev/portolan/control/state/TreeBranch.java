@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * Nodes of one height. The key of a child is above all keys of the child to its left and not above
- * its own; that of the first one means nothing.
+ * An inner node of the B+ tree behind {@link SortedTree}; all children have the same height. {@code keys[i]} is greater than every key in child {@code i - 1} and at most the smallest key in child {@code i}. Lookups ignore {@code keys[0]}.
  */
 final class TreeBranch<K extends Comparable<? super K>, V> extends TreeNode<K, V> {
-    /** A node with fewer is joined with one beside it if both together leave room. */
+    /**
+ * A child narrower than this is merged with a sibling if their combined width is at most {@link #JOINED}.
+ */
     private static final int NARROW = WIDEST / 4;
 
     private static final int JOINED = WIDEST * 3 / 4;
@@ -33,7 +34,9 @@ final class TreeBranch<K extends Comparable<? super K>, V> extends TreeNode<K, V
         return children[index];
     }
 
-    /** The only child that may have the key. */
+    /**
+ * Returns the child whose range contains the key.
+ */
     TreeNode<K, V> childOf(K key) {
         return children[floor(key, 1)];
     }
@@ -111,7 +114,9 @@ final class TreeBranch<K extends Comparable<? super K>, V> extends TreeNode<K, V
                 size + right.size);
     }
 
-    /** Whether a child and the next one fit into one node. */
+    /**
+ * Returns true if the child at {@code index} and its right sibling fit into one node.
+ */
     private boolean canJoin(int index) {
         return index >= 0
                 && index < width() - 1

@@ -4,7 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** Entries that stand side by side. */
+/**
+ * A leaf of the B+ tree behind {@link SortedTree}, with sorted keys and their values in parallel arrays.
+ */
 final class TreeLeaf<K extends Comparable<? super K>, V> extends TreeNode<K, V> {
     private final Object[] values;
 

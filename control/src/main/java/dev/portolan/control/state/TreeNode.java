@@ -5,17 +5,22 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /**
- * A node of {@link SortedTree}. Immutable; a change returns another one, or the same where nothing
- * changed.
+ * A node of the B+ tree behind {@link SortedTree}. Immutable: an update returns a new node, or this one if nothing changed.
  */
 abstract sealed class TreeNode<K extends Comparable<? super K>, V> permits TreeLeaf, TreeBranch {
-    /** Entries of a leaf, and children of a branch. */
+    /**
+ * The maximum number of entries in a leaf, or children in a branch.
+ */
     static final int WIDEST = 32;
 
-    /** Of a leaf those of its entries, of a branch those that divide its children. */
+    /**
+ * The entry keys of a leaf, or the separator keys of a branch.
+ */
     final Object[] keys;
 
-    /** Entries in and below this node. */
+    /**
+ * The number of entries in this subtree.
+ */
     final int size;
 
     TreeNode(Object[] keys, int size) {
@@ -32,16 +37,19 @@ abstract sealed class TreeNode<K extends Comparable<? super K>, V> permits TreeL
     }
 
     /**
-     * With an entry more, or another value: may be too wide by one.
-     *
-     * @param last whether nothing stands to the right of this node
-     */
+ * Inserts or replaces an entry. The result may exceed the maximum width by one, and the caller must then split it.
+ * @param last true if this node is on the right edge of the tree
+ */
     abstract TreeNode<K, V> put(K key, V value, boolean last);
 
-    /** May be empty afterwards. */
+    /**
+ * Removes an entry. The result may be empty.
+ */
     abstract TreeNode<K, V> remove(K key);
 
-    /** Returns false when {@code visitor} did. */
+    /**
+ * Visits the entries starting at {@code from}. Returns false if the visitor stopped the traversal.
+ */
     abstract boolean visit(K from, BiPredicate<K, V> visitor);
 
     abstract void collect(List<V> values);
@@ -49,21 +57,21 @@ abstract sealed class TreeNode<K extends Comparable<? super K>, V> permits TreeL
     abstract TreeNode<K, V> part(int from, int to);
 
     /**
-     * With the node to its right.
-     *
-     * @param between divides them
-     */
+ * Merges this node with its right sibling.
+ * @param between the parent's separator key between the two
+ */
     abstract TreeNode<K, V> join(TreeNode<K, V> right, Object between);
 
     /**
-     * Where a node that is too wide is divided: at the right edge nearly all stays in one part, so
-     * that keys that ascend leave full nodes behind.
-     */
+ * Returns the index at which to split an overfull node. On the right edge the left part stays full, so that ascending inserts produce full nodes.
+ */
     final int middle(boolean last) {
         return last ? WIDEST : width() / 2;
     }
 
-    /** The highest index from {@code first} on whose key is not above {@code key}, or one less. */
+    /**
+ * Returns the highest index, starting at {@code first}, whose key is at most {@code key}; or {@code first - 1} if there is none.
+ */
     @SuppressWarnings("unchecked")
     final int floor(K key, int first) {
         int low = first;

@@ -1,7 +1,7 @@
 /**
- * The state of the federation as one immutable value: what a command does to it, its history, what
- * is reserved on each cluster, and the numbered formats of commands and snapshots. No I/O, threads,
- * clock or chance: replicas that apply the same commands are equal to the byte.
+ * The replicated state machine: the immutable federation state, the commands that change it, its watch history and capacity reservations, and the versioned formats of commands and snapshots.
+ * 
+ * <p>The code is deterministic and uses no I/O, threads, clock or randomness. Replicas that apply the same commands produce identical snapshots.
  */
 @NullMarked
 package dev.portolan.control.state;

@@ -22,14 +22,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
- * This node's copy of the state with the watches over it. One writer at a time replaces the state;
- * readers take the newest immutable one without a lock. Safe for use by many threads.
+ * The holder of this node's current {@link FederationState} and the watches on it. Writers replace the state under a lock; readers get the latest immutable state without locking. Thread-safe.
  */
 public final class LocalCopy implements AutoCloseable {
     /**
-     * Changes that a watcher may lag behind before it is closed; it is closed as well when the
-     * first of them has left the history, so that watchers hold nothing that is not held anyway.
-     */
+ * The number of undelivered events above which a watch is closed. A watch is also closed when its oldest undelivered event leaves the history, so that slow watchers do not retain compacted objects.
+ */
     public static final int WATCH_BACKLOG = 65_536;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -46,19 +44,20 @@ public final class LocalCopy implements AutoCloseable {
     }
 
     /**
-     * @param backlog changes that a watcher may lag behind before it is closed
-     */
+ * @param backlog the number of undelivered events above which a watch is closed
+ */
     public LocalCopy(FederationState state, int backlog) {
         this.state = state;
         this.backlog = backlog;
     }
 
-    /** The newest state. */
     public FederationState state() {
         return state;
     }
 
-    /** Moves on by one step that is computed from the newest state, and tells the watchers. */
+    /**
+ * Applies one transition to the current state and publishes its events.
+ */
     public Applied advance(Function<FederationState, Applied> step) {
         lock.lock();
         try {
@@ -74,9 +73,8 @@ public final class LocalCopy implements AutoCloseable {
     }
 
     /**
-     * Replaces the state by one that is not a step away: watches whose next change is not in its
-     * history end.
-     */
+ * Installs a state from a snapshot. Watches continue if its history contains all changes since the old state, and otherwise end with {@code EXPIRED}.
+ */
     public void replace(FederationState restored) {
         lock.lock();
         try {
@@ -98,10 +96,9 @@ public final class LocalCopy implements AutoCloseable {
     }
 
     /**
-     * Waits until this copy has reached {@code revision}.
-     *
-     * @return whether it has in time
-     */
+ * Waits until the local state reaches {@code revision}.
+ * @return false on timeout, interrupt or close
+ */
     public boolean awaitRevision(Revision revision, Duration patience) {
         if (!revision.isAfter(state.revision())) {
             return true;
@@ -124,7 +121,9 @@ public final class LocalCopy implements AutoCloseable {
         }
     }
 
-    /** As {@link dev.portolan.model.resource.ResourceStore#listAt}, from this copy as it is. */
+    /**
+ * Implements {@link dev.portolan.model.resource.ResourceStore#listAt} on the current state, without waiting for the revision.
+ */
     public ResourceList listAt(ResourceType type, Namespace namespace, Revision revision) {
         FederationState now = state;
         List<StoredObject> items =
@@ -132,7 +131,9 @@ public final class LocalCopy implements AutoCloseable {
         return new ResourceList(revision, items);
     }
 
-    /** As {@link dev.portolan.model.resource.ResourceStore#watch}. */
+    /**
+ * Implements {@link dev.portolan.model.resource.ResourceStore#watch}.
+ */
     public Subscription watch(
             List<ResourceType> types, Namespace namespace, Revision from, WatchListener listener) {
         lock.lock();
@@ -161,7 +162,9 @@ public final class LocalCopy implements AutoCloseable {
         }
     }
 
-    /** Ends every watch and takes no new one. Reads go on. */
+    /**
+ * Ends all watches and rejects new ones. Reads still work.
+ */
     @Override
     public void close() {
         lock.lock();
@@ -192,10 +195,7 @@ public final class LocalCopy implements AutoCloseable {
         return revision.isAfter(state.revision())
                 ? new StoreException(
                         Reason.UNAVAILABLE,
-                        "revision "
-                                + revision
-                                + " is not reached yet: this node is at "
-                                + state.revision())
+                        "revision " + revision + " has not been applied yet: this node is at " + state.revision())
                 : new StoreException(
                         Reason.EXPIRED,
                         "revision "
@@ -207,6 +207,6 @@ public final class LocalCopy implements AutoCloseable {
     private static StoreException expired(Revision revision) {
         return new StoreException(
                 Reason.EXPIRED,
-                "the history after revision " + revision + " is not known here any more");
+                "the history after revision " + revision + " is no longer available on this node");
     }
 }

@@ -22,7 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * One watcher: its filter, its bounded backlog, and the virtual thread on which its listener runs.
+ * One watch on the store: its filter, its bounded backlog of events, and the virtual thread that calls its listener.
  */
 final class Watch implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -57,23 +57,26 @@ final class Watch implements Subscription {
         this.onClosed = onClosed;
     }
 
-    /** Starts with what happened before; that alone may be more than the limit. */
+    /**
+ * Starts delivery with the events replayed from the history, which may exceed the backlog limit.
+ */
     void start(List<WatchEvent> missed) {
         missed.stream().filter(this::matches).forEach(backlog::add);
         Thread.ofVirtual().name("watch-from-" + from).start(this::run);
     }
 
-    /** Empty for everything. */
+    /**
+ * Returns the watched types; an empty set means all types.
+ */
     Set<ResourceType> types() {
         return types;
     }
 
     /**
-     * Takes a change in if it matches.
-     *
-     * @param floor what happened up to this revision is remembered for nobody
-     * @return whether the watch goes on: one that has fallen behind ends
-     */
+ * Queues an event if it matches the filter.
+ * @param floor the revision up to which the history is compacted
+ * @return false if the watch is closed or has just been terminated for falling behind
+ */
     boolean offer(WatchEvent event, Revision floor) {
         if (!matches(event)) {
             return true;
@@ -89,7 +92,7 @@ final class Watch implements Subscription {
                 return false;
             }
             if (!backlog.getFirst().revision().isAfter(floor)) {
-                finish(behind("to before revision " + floor + ", where the history begins"));
+                finish(behind("the history, which begins at revision " + floor));
                 return false;
             }
             woken.signal();
@@ -99,7 +102,9 @@ final class Watch implements Subscription {
         }
     }
 
-    /** Ends the watch; what is in the backlog is dropped. */
+    /**
+ * Ends the watch with an error and discards its backlog.
+ */
     void end(StoreException reason) {
         lock.lock();
         try {
@@ -172,7 +177,9 @@ final class Watch implements Subscription {
         }
     }
 
-    /** The next changes; empty when the watch is over. */
+    /**
+ * Waits for the next batch of events. Returns an empty list when the watch has ended.
+ */
     private List<WatchEvent> next() throws InterruptedException {
         lock.lock();
         try {

@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The running watches by what they look at, so that a change costs those that may want it and no
- * others. All get the same instance of it. Guarded by its user.
+ * The active watches, indexed by resource type so that an event is offered only to watches that may match it. Not thread-safe; {@link LocalCopy} guards it with its lock.
  */
 final class Watches {
     private final Map<ResourceType, Set<Watch>> byType = new HashMap<>();
@@ -42,8 +41,9 @@ final class Watches {
     }
 
     /**
-     * @param floor what happened up to this revision is remembered for nobody
-     */
+ * Offers events to the watches and removes the watches that have ended.
+ * @param floor the revision up to which the history is compacted
+ */
     void publish(List<WatchEvent> events, Revision floor) {
         List<Watch> over = new ArrayList<>();
         for (WatchEvent event : events) {

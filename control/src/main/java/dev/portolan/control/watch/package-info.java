@@ -1,6 +1,5 @@
 /**
- * A node's own copy of the state, and watches over it: fed as commands are applied, one instance of
- * each event for all watchers, a bounded backlog for each.
+ * A node's local state and the watches on it. Events are published as commands are applied. All watchers share one instance of each event, and each watcher has a bounded backlog.
  */
 @NullMarked
 package dev.portolan.control.watch;

@@ -87,7 +87,7 @@ class AssemblyTest {
             completed(after, Pieces.of(9, command(2 * Pieces.LARGEST, 9)).subList(0, 1));
             after.restore(before.save());
             found.addAll(completed(after, entries.subList(cut, entries.size())));
-            assertThat(found).as("cut at " + cut).isEqualTo(undisturbed);
+            assertThat(found).as("snapshot at entry " + cut).isEqualTo(undisturbed);
         }
     }
 
@@ -96,11 +96,11 @@ class AssemblyTest {
         assertThatThrownBy(() -> completed(List.of(new byte[7])))
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> completed(List.of(piece(~1L, 2, 2))))
-                .hasMessageContaining("piece 2 of 2");
+                .hasMessageContaining("fragment 2 of 2");
         assertThatThrownBy(() -> completed(List.of(piece(~1L, -1, 2))))
-                .hasMessageContaining("piece -1 of 2");
+                .hasMessageContaining("fragment -1 of 2");
         assertThatThrownBy(() -> completed(List.of(piece(~1L, 0, Integer.MAX_VALUE))))
-                .hasMessageContaining("piece 0 of");
+                .hasMessageContaining("fragment 0 of");
     }
 
     private List<String> completed(List<byte[]> entries) {

@@ -157,7 +157,9 @@ class AtomixCommandLogIT {
         }
     }
 
-    /** Remembers a digest of each command. */
+    /**
+ * A state machine that records the hash of each applied command.
+ */
     private static class Digests implements ReplicatedState {
         private final List<Integer> seen = new ArrayList<>();
         private volatile boolean restored;

@@ -55,7 +55,7 @@ class FsyncGuardTest {
 
         assertThat(journal.forced).hasSize(2);
         assertThat(confirmed)
-                .as("what is applied, not what may be cut off")
+                .as("only applied indexes are reported, since later entries may be truncated")
                 .containsExactly(4L, 10L);
     }
 

@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Against files that the library itself has written. */
+/**
+ * Tests the scan against journal files written by Atomix itself.
+ */
 class JournalScanTest {
     private static final int SEGMENT = 64 * 1024;
     private static final int ENTRY = 1_000;
@@ -55,7 +57,7 @@ class JournalScanTest {
         assertThatThrownBy(() -> JournalScan.of(folder))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("control-1.log is damaged after entry")
-                .hasMessageContaining("control-2.log goes on with entry");
+                .hasMessageContaining("control-2.log starts at entry");
         assertThat(segments()).isEqualTo(before);
 
         write(0);
@@ -69,7 +71,7 @@ class JournalScanTest {
 
         assertThatThrownBy(() -> JournalScan.of(folder))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("the snapshot of what came before is missing");
+                .hasMessageContaining("the snapshot of the earlier entries is missing");
         Files.createFile(folder.resolve("control-100.snapshot"));
         assertThat(JournalScan.of(folder).last()).isEqualTo(205);
     }

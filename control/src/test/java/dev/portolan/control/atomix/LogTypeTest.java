@@ -33,7 +33,7 @@ class LogTypeTest {
 
     private static LogType type() {
         return new LogType(() -> {
-            throw new IllegalStateException("no service is made here");
+            throw new IllegalStateException("this test must not create a service");
         });
     }
 }

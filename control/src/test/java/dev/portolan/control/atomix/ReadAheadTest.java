@@ -49,7 +49,9 @@ class ReadAheadTest {
         }
     }
 
-    /** One that has read ahead, before entries 6 to 10 were cut off and others were written. */
+    /**
+ * Returns a reader that buffered entries 6 to 10 before they were truncated and replaced.
+ */
     private static JournalReader<String> readerBeforeACut(SegmentedJournal<String> journal) {
         var writer = journal.writer();
         for (int i = 1; i <= 10; i++) {

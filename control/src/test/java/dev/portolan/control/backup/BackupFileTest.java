@@ -96,12 +96,12 @@ class BackupFileTest {
                 .write(new LogIndex(5), target -> SnapshotCodec.write(busy(10), target));
 
         assertThatThrownBy(() -> BackupFile.read(text))
-                .hasMessageContaining("notes.txt does not begin as a snapshot does");
+                .hasMessageContaining("notes.txt has no valid snapshot header");
         assertThatThrownBy(() -> BackupFile.read(folder.resolve("state-5.snapshot")))
                 .hasMessageContaining("is a node's own snapshot, not a backup")
                 .hasMessageContaining("portolan backup create --data-dir");
         assertThatThrownBy(() -> BackupFile.read(folder.resolve("none")))
-                .hasMessageContaining("there is no file " + folder.resolve("none"));
+                .hasMessageContaining(folder.resolve("none") + " does not exist");
     }
 
     @Test
@@ -132,21 +132,21 @@ class BackupFileTest {
     void aFileIsWholeOrNotThere() throws IOException {
         Backup backup = backup(busy(100));
         Path file = folder.resolve("new");
-        Files.writeString(folder.resolve("new.unfinished"), "left by one that was interrupted");
+        Files.writeString(folder.resolve("new.unfinished"), "left by an interrupted backup");
 
         assertThat(BackupFile.write(file, backup::write)).isEqualTo(backup.label());
         assertThat(BackupFile.check(file)).isEqualTo(backup.label());
         assertThat(Files.getPosixFilePermissions(file))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThatThrownBy(() -> BackupFile.write(file, backup::write))
-                .hasMessageContaining("new exists, and is not written over");
+                .hasMessageContaining("new already exists and will not be overwritten");
         assertThatThrownBy(() ->
                         BackupFile.write(
                                 folder.resolve("cut"),
                                 target -> {
                                     target.write(Files.readAllBytes(file), 0, 2000);
                                 }))
-                .hasMessageContaining("does not end as a snapshot does");
+                .hasMessageContaining("has no valid snapshot trailer");
         assertThatThrownBy(() ->
                         BackupFile.write(
                                 folder.resolve("full"),

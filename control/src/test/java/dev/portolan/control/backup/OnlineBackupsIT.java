@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Backups of real nodes that go on writing. */
+/**
+ * Tests backups of running nodes under concurrent writes.
+ */
 @Timeout(120)
 class OnlineBackupsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -53,7 +55,7 @@ class OnlineBackupsIT {
                 FederationState copy = backup(node, "backup-" + i);
 
                 int first = numberOf(copy, "first");
-                assertThat(first).as("acknowledged before it began").isGreaterThanOrEqualTo(known);
+                assertThat(first).as("value acknowledged before the backup started").isGreaterThanOrEqualTo(known);
                 assertThat(numberOf(copy, "second")).isBetween(first - 1, first);
                 assertThat(numberOf(copy, "left")).isEqualTo(numberOf(copy, "right"));
             }
@@ -87,7 +89,9 @@ class OnlineBackupsIT {
         }
     }
 
-    /** One after the other, and two at once. */
+    /**
+ * Updates "first" and then "second" to test ordering, and "left" and "right" in one transaction to test atomicity.
+ */
     private void write(ControlNode node) {
         for (int i = 1; !enough.get(); i++) {
             update(node, i, "first");

@@ -35,7 +35,7 @@ class ReplayTest {
         apply(15, Write.delete(key("b"), new Revision(2)));
         assertThat(replay.confirmed()).isEqualTo(new LogIndex(12));
         apply(16, Write.delete(key("a"), new Revision(1)));
-        assertThat(replay.confirmed()).as("never falls").isEqualTo(new LogIndex(12));
+        assertThat(replay.confirmed()).as("the committed index never decreases").isEqualTo(new LogIndex(12));
         assertThat(replay.index()).isEqualTo(new LogIndex(16));
         assertThat(replay.state().size()).isEqualTo(1);
     }

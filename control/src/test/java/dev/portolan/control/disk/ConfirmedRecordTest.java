@@ -58,7 +58,7 @@ class ConfirmedRecordTest {
     void refusesALogWithoutItsRecord() {
         assertThatThrownBy(() -> open(8))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("is missing beside a journal of 8 entries");
+                .hasMessageContaining("is missing although the journal has 8 entries");
     }
 
     @Test
@@ -67,7 +67,7 @@ class ConfirmedRecordTest {
             record.raise(7);
             record.raise(9);
         }
-        // Writing 3 went to the second place.
+        // The third write went to the second slot.
         damage(4_096 + 20);
         try (ConfirmedRecord record = open(12)) {
             assertThat(record.confirmed()).isEqualTo(7);

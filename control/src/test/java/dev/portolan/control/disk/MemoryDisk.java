@@ -13,12 +13,12 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A folder in memory whose power can be cut, and whose steps can fail. After a cut a file has what
- * was forced; of the rest, each sector is as it was at some time since. The folder has the names
- * that were forced; each later change may be there or not, in their order.
+ * An in-memory {@link Disk} that injects power losses and I/O errors. Synced data survives a power loss. Each unsynced sector reverts to a random state that it had since the last sync, and a random prefix of the unsynced directory changes survives.
  */
 public final class MemoryDisk implements Disk {
-    /** Smaller than that of a disk, so that small files are torn in many places. */
+    /**
+ * Smaller than a real sector, so that even small files tear at many offsets.
+ */
     public static final int SECTOR = 32;
 
     private final TreeMap<String, Node> now = new TreeMap<>();
@@ -29,7 +29,9 @@ public final class MemoryDisk implements Disk {
     private int steps;
     private Runnable beforeWrite = () -> {};
 
-    /** The power is gone. */
+    /**
+ * Thrown by the operation during which the power fails.
+ */
     public static final class PowerCut extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -59,19 +61,25 @@ public final class MemoryDisk implements Disk {
         }
     }
 
-    /** Cuts the power before the step after so many. */
+    /**
+ * Lets {@code count} more mutating operations succeed, then simulates a power loss.
+ */
     public void cutAfter(int count) {
         stepsLeft = count;
         failure = null;
     }
 
-    /** Every step after so many fails with this message. */
+    /**
+ * Lets {@code count} more mutating operations succeed, then fails each one with {@code message}.
+ */
     public void failAfter(int count, String message) {
         stepsLeft = count;
         failure = message;
     }
 
-    /** How many steps were taken. */
+    /**
+ * Returns the number of mutating operations so far.
+ */
     public int steps() {
         return steps;
     }
@@ -80,7 +88,9 @@ public final class MemoryDisk implements Disk {
         beforeWrite = action;
     }
 
-    /** The disk after a cut that took everything which was not forced. */
+    /**
+ * Returns the disk after a power loss that discards all unsynced data.
+ */
     public MemoryDisk rolledBack() {
         MemoryDisk next = new MemoryDisk();
         forced.forEach((name, node) -> next.now.put(name, new Node(node.forced.clone())));
@@ -88,7 +98,9 @@ public final class MemoryDisk implements Disk {
         return next;
     }
 
-    /** The disk after a cut. */
+    /**
+ * Returns the disk after a power loss that discards a random part of the unsynced data.
+ */
     public MemoryDisk restarted(Random random) {
         int pick = random.nextInt(since.size() + 1);
         TreeMap<String, Node> names = pick == 0 ? forced : since.get(pick - 1);
@@ -98,7 +110,9 @@ public final class MemoryDisk implements Disk {
         return next;
     }
 
-    /** As it is now, as after the end of a process. */
+    /**
+ * Returns a copy that keeps unsynced writes, as the page cache does when only the process dies.
+ */
     public MemoryDisk copied() {
         MemoryDisk next = new MemoryDisk();
         now.forEach((name, node) -> {
@@ -191,13 +205,17 @@ public final class MemoryDisk implements Disk {
         return "memory/" + name;
     }
 
-    /** Changes a file behind everybody's back. */
+    /**
+ * Corrupts one bit of a file.
+ */
     public void flip(String name, int bit) {
         byte[] content = content(name);
         content[bit / 8] ^= (byte) (1 << bit % 8);
     }
 
-    /** What a file has, to be changed as well. */
+    /**
+ * Returns a file's backing array, which the test may modify.
+ */
     public byte[] content(String name) {
         Node node = now.get(name);
         return node == null ? new byte[0] : node.content;

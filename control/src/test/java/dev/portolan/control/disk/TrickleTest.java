@@ -11,7 +11,9 @@ class TrickleTest {
     private static final int PART = 512 * 1024;
     private static final int PARTS = 9;
 
-    /** Counts what waits for the disk. */
+    /**
+ * A file that only counts unsynced bytes.
+ */
     private static final class Counting implements DiskFile {
         private long size;
         private long waiting;
@@ -31,7 +33,7 @@ class TrickleTest {
 
         @Override
         public void read(ByteBuffer target, long position) {
-            throw new UnsupportedOperationException("only written");
+            throw new UnsupportedOperationException("this file is write-only");
         }
 
         @Override

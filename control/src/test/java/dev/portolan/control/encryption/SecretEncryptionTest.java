@@ -39,7 +39,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Three nodes with their own key files share one store; the first node leads. */
+/**
+ * Tests Secret encryption and key rotation. Three nodes with their own key files share one store; node "a" leads.
+ */
 class SecretEncryptionTest {
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final ResourceKey DB =

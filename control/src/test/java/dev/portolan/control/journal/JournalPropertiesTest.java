@@ -23,8 +23,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A journal and a map do the same things in a random order, on a disk whose power is cut at any
- * step.
+ * A model-based test: applies random operations to a journal and to a map, with power losses at random points.
  */
 class JournalPropertiesTest {
     private static final int STEPS = 100;
@@ -45,24 +44,34 @@ class JournalPropertiesTest {
         private MemoryDisk disk = new MemoryDisk();
         private Journal journal;
 
-        /** What the journal should have. */
+        /**
+ * The model: the expected entries by index.
+ */
         private final TreeMap<Long, Entry> entries = new TreeMap<>();
 
-        /** What a power cut took; the leader sends it again. */
+        /**
+ * Entries discarded by the last power loss, which a leader would resend.
+ */
         private List<Entry> lost = List.of();
 
-        /** Behind which one each entry was written; entries are known by their payload's number. */
+        /**
+ * Maps each entry's ID, stored in its payload, to the ID of the entry it was appended after.
+ */
         private final Map<Long, Long> before = new HashMap<>();
 
         private Position last = Position.START;
         private long term = 1;
 
-        /** Up to here entries survive. */
+        /**
+ * Entries up to this index must survive a power loss.
+ */
         private long safe;
 
         private Position snapshot = Position.START;
 
-        /** Being written: after a power cut it is there or not. */
+        /**
+ * The snapshot being written, which may or may not survive a power loss.
+ */
         private Position coming = Position.START;
 
         Story(Random random) throws IOException {
@@ -144,7 +153,9 @@ class JournalPropertiesTest {
             return fresh;
         }
 
-        /** Records that fill whole sectors are the hardest to tell from what was there before. */
+        /**
+ * Picks a length. Sector-aligned records are the hardest to distinguish from stale data.
+ */
         private int length() {
             return isInSectors
                     ? MemoryDisk.SECTOR * (2 + random.nextInt(3)) - Records.HEADER
@@ -181,7 +192,9 @@ class JournalPropertiesTest {
             }
         }
 
-        /** For a snapshot behind the end, or of another history. */
+        /**
+ * Installs a snapshot that is past the end of the log or conflicts with it.
+ */
         private void restart() {
             term++;
             coming = new Position(between(snapshot.index(), last.index() + 5) + 1, term);
@@ -197,7 +210,9 @@ class JournalPropertiesTest {
             entries.clear();
         }
 
-        /** After a power cut: what is there becomes what should be, if it may be there. */
+        /**
+ * Checks that the state after a power loss is a legal outcome, and updates the model to match.
+ */
         private void accept() {
             Position found = journal.snapshot().map(Snapshot::last).orElse(Position.START);
             assertThat(found).isIn(snapshot, coming);

@@ -24,7 +24,9 @@ import java.util.stream.IntStream;
 class JournalTest {
     private static final long ID = 7;
 
-    /** Files hold some ten entries; a few stay in memory. */
+    /**
+ * About ten entries fit in a segment, and a few in the cache.
+ */
     private static final Sizes SIZES = new Sizes(400, 600, 200);
 
     private final List<String> fatal = new ArrayList<>();
@@ -130,7 +132,9 @@ class JournalTest {
         }
     }
 
-    /** As when the disk has taken the new entry, and not yet the zeros behind it. */
+    /**
+ * Simulates a crash after the new entry reached the disk but before the zeros after it did.
+ */
     @Test
     void whatStoodBehindAnOverwrittenEntryDoesNotComeBack() throws IOException {
         try (Journal journal = open()) {
@@ -213,7 +217,7 @@ class JournalTest {
         }
         assertThatThrownBy(() -> Journal.open(disk, ID + 1, SIZES, Runnable::run, this::stop))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("1.log is of another node's journal");
+                .hasMessageContaining("1.log belongs to another node's journal");
     }
 
     @Test
@@ -226,8 +230,8 @@ class JournalTest {
         assertThat(fatal)
                 .singleElement()
                 .asString()
-                .startsWith("the journal cannot be forced to disk: Input/output error. ")
-                .contains("memory/", "look for errors of the disk in the system's log");
+                .startsWith("the journal cannot be synced to disk: Input/output error. ")
+                .contains("memory/", "check the system log for disk errors");
 
         disk.cutAfter(Integer.MAX_VALUE);
         assertThatThrownBy(journal::force)
@@ -244,8 +248,7 @@ class JournalTest {
                 .isInstanceOf(UncheckedIOException.class);
         assertThat(fatal)
                 .containsExactly(
-                        "the journal cannot be written: No space left on device. 3 MiB is left for"
-                                + " memory/: make room, then start this node again");
+                        "the journal cannot be written: No space left on device. 3 MiB is left for memory/: free some space, then restart this node");
     }
 
     @Test

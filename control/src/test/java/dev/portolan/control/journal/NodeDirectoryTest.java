@@ -47,7 +47,7 @@ class NodeDirectoryTest {
             assertThat(directory.journal().last()).isEqualTo(new Position(2, 3));
             assertThat(directory.journal().read(1, 1_000))
                     .extracting(Entry::toString)
-                    .containsExactly("BEGIN@1/3", "COMMAND@2/3");
+                    .containsExactly("NO_OP@1/3", "COMMAND@2/3");
         }
         assertThat(fatal).isEmpty();
     }
@@ -60,7 +60,7 @@ class NodeDirectoryTest {
             Thread.currentThread().interrupt();
             assertThatThrownBy(() -> directory.journal().save(taken))
                     .isInstanceOf(UncheckedIOException.class)
-                    .hasMessage("interrupted while snapshot@2/3 was written");
+                    .hasMessage("interrupted while writing snapshot@2/3");
             assertThat(Thread.interrupted()).isTrue();
             directory.journal().save(taken);
         }
@@ -101,20 +101,22 @@ class NodeDirectoryTest {
                 .hasMessage(data() + " " + words + ": give this node another --data-dir");
     }
 
-    /** What is done to a file, and what is said then. */
+    /**
+ * Columns: the file, the damage done to it, and the expected error.
+ */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =
                     """
-                    identity          | remove | identity is missing beside a journal. With what is left
-                    identity          | flip   | identity is damaged: its checksum is wrong. With what is left
-                    identity          | empty  | identity is damaged: it has 0 bytes. With what is left
-                    ballot            | remove | ballot is missing, and with it this node's votes. With what is left
-                    ballot            | flip   | ballot is damaged: its checksum is wrong. With what is left
-                    journal/confirmed | remove | confirmed is missing beside a journal of 2 entries
+                    identity          | remove | identity is missing although a journal exists. This node must not
+                    identity          | flip   | identity is damaged: its checksum is wrong. This node must not
+                    identity          | empty  | identity is damaged: it has 0 bytes. This node must not
+                    ballot            | remove | ballot is missing, so this node's term and vote are lost. This node must not
+                    ballot            | flip   | ballot is damaged: its checksum is wrong. This node must not
+                    journal/confirmed | remove | confirmed is missing although the journal has 2 entries
                     journal/1.log     | remove | ends at entry 0 (2.log is empty), but this node has confirmed entries up to 2
-                    journal/1.log     | flip   | ends at entry 0 (1.log is damaged at its beginning), but this node has
+                    journal/1.log     | flip   | ends at entry 0 (1.log has a damaged header), but this node has
                     journal/1.log     | empty  | ends at entry 0 (1.log is empty), but this node has confirmed entries up to 2
                     """)
     void refusesADirectoryThatIsNotWhole(String name, String damage, String words)
@@ -147,7 +149,7 @@ class NodeDirectoryTest {
             write(directory);
         }
         Files.write(data().resolve("ballot"), old);
-        assertRefused("has a ballot of term 0 beside a journal of term 3");
+        assertRefused("has term 0 in its ballot file but term 3 in its journal");
     }
 
     @Test
@@ -173,27 +175,27 @@ class NodeDirectoryTest {
     @Test
     void refusesAFile() throws IOException {
         Files.createFile(data());
-        assertRefused(data() + " is a file: name a folder as --data-dir");
+        assertRefused(data() + " is a file: --data-dir must be a directory");
     }
 
     @Test
     void refusesTheFilesOfTheLogOnAtomix() throws IOException {
         Files.createDirectories(data().resolve("raft"));
         Files.createFile(data().resolve("raft/control-1.log"));
-        assertRefused("raft/control-1.log is of the log on Atomix, which this one does not read");
+        assertRefused("raft/control-1.log was written by the Atomix engine");
         assertThat(data().resolve("identity")).doesNotExist();
     }
 
     @ParameterizedTest
     @CsvSource({"'', r-xr-xr-x", "'', -wx-wx-wx", "identity, ---------", "journal, r-xr-xr-x"})
     void refusesWhatItMayNotReadAndWrite(String name, String permissions) throws IOException {
-        assumeFalse("root".equals(System.getProperty("user.name")), "root may do everything");
+        assumeFalse("root".equals(System.getProperty("user.name")), "root bypasses file permissions");
         open().close();
         Path locked = data().resolve(name);
         var before = Files.getPosixFilePermissions(locked);
         Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString(permissions));
         try {
-            assertRefused("may not be read and written by this user: run portoland as the owner");
+            assertRefused("is not readable and writable by this user: run portoland as the owner");
         } finally {
             Files.setPosixFilePermissions(locked, before);
         }

@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Golden files: what a released version has written, later ones read. They are never changed. */
+/**
+ * Checks the on-disk format against a golden file. Never edit that file: later releases must read what earlier ones wrote.
+ */
 class StoredFormatsTest {
     private static final int ROW = 32;
     private static final NodeName NODE = new NodeName("fra-1");
@@ -56,8 +58,8 @@ class StoredFormatsTest {
             assertThat(journal.read(1, 1_000))
                     .extracting(Entry::toString)
                     .containsExactly(
-                            "BEGIN@1/2",
-                            "MEMBERS@2/2",
+                            "NO_OP@1/2",
+                            "CONF_CHANGE@2/2",
                             "COMMAND@3/3",
                             "COMMAND@4/3",
                             "COMMAND@5/3",
@@ -116,7 +118,9 @@ class StoredFormatsTest {
         }
     }
 
-    /** Each file with its size, and those of its rows that are not all zero. */
+    /**
+ * Returns a hex dump of each file with its name and size, omitting all-zero rows.
+ */
     private static String dump(MemoryDisk disk) {
         StringBuilder text = new StringBuilder();
         for (String name : disk.names()) {

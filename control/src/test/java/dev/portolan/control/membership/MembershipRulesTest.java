@@ -24,8 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The first node leads, at entry 1,000,000. A cluster is written {@code a b:200000 c:silent
- * d:joining}: how many entries a node is behind, or what else there is to say of it.
+ * Tests the membership rules on clusters written as {@code a b:200000 c:silent d:joining}. The first node is the leader, at index 1,000,000. A suffix gives a node's lag in entries, or its state.
  */
 class MembershipRulesTest {
     private static final long LAST = 1_000_000;
@@ -37,7 +36,7 @@ class MembershipRulesTest {
             nullValues = "-",
             textBlock =
                     """
-                    # cluster                  | remove | force | refused because
+                    # cluster                  | remove | force | expected error
                     a b c                      | b      | false | -
                     a b c                      | a      | false | -
                     a b c:silent               | c      | false | -
@@ -49,12 +48,12 @@ class MembershipRulesTest {
                     a                          | a      | false | a is the only node that votes
                     a                          | a      | true  | a is the only node that votes
                     a b:joining                | a      | true  | a is the only node that votes
-                    a b c                      | x      | true  | there is no node x; there are a, b, c
+                    a b c                      | x      | true  | there is no node x; the nodes are a, b, c
                     a b c:silent               | b      | false | c has been silent for 12 s; bring back or remove
                     a b c:silent               | b      | true  | c has been silent for 12 s; bring back or remove
-                    a b c:new                  | b      | true  | c has confirmed nothing yet; bring back or remove
+                    a b c:new                  | b      | true  | c has acknowledged no entries yet; bring back or remove
                     a b c d:silent e:silent    | c      | false | d has been silent for 12 s, e has been silent for 12 s;
-                    a b c:200000               | b      | false | c is 200000 entries behind; wait for that, or force it
+                    a b c:200000               | b      | false | c is 200000 entries behind; wait, or use --force
                     a b c:200000               | b      | true  | -
                     a b c:9000                 | b      | false | -
                     """)
@@ -76,11 +75,11 @@ class MembershipRulesTest {
             delimiter = '|',
             textBlock =
                     """
-                    # cluster   | name | host     | port | reason | words
-                    a b         | b    | 10.0.0.9 | 7443 | EXISTS | b belongs to the cluster already, at 10.0.0.2:7443
-                    a b         | c    | 10.0.0.2 | 7443 | EXISTS | 10.0.0.2:7443 is the address of b already
+                    # cluster   | name | host     | port | reason | expected error
+                    a b         | b    | 10.0.0.9 | 7443 | EXISTS | b already belongs to the cluster, at 10.0.0.2:7443
+                    a b         | c    | 10.0.0.2 | 7443 | EXISTS | 10.0.0.2:7443 is already the address of b
                     a b c d e f | g    | 10.0.0.7 | 7443 | UNSAFE | remove one first
-                    a           | b    | 0.0.0.0  | 7443 | UNSAFE | is where a node listens, not where it is reached
+                    a           | b    | 0.0.0.0  | 7443 | UNSAFE | is a wildcard address
                     """)
     void aNodeThatIsAddedNeedsANameAndAnAddressOfItsOwn(
             String cluster, String name, String host, int port, Reason reason, String words) {
@@ -103,8 +102,7 @@ class MembershipRulesTest {
 
         assertThat(refused(MembershipRules.add(alone, address("b", "10.0.0.2", 7443))).why())
                 .isEqualTo(
-                        "a is at 127.0.0.1, where b cannot reach it: set control.raft there to an"
-                                + " address of its network, and restart it");
+                        "a is at 127.0.0.1, where b cannot reach it: set its control.raft to a routable address and restart it");
         assertThat(granted(MembershipRules.add(alone, address("b", "127.0.0.1", 7444))).all())
                 .hasSize(2);
     }
@@ -137,7 +135,7 @@ class MembershipRulesTest {
             nullValues = "-",
             textBlock =
                     """
-                    # cluster         | to | leads next | refused because
+                    # cluster         | to | new leader | expected error
                     a b:20 c:10       | -  | c          | -
                     a b:20 c:10       | b  | b          | -
                     a b c             | a  | a          | -
@@ -147,7 +145,7 @@ class MembershipRulesTest {
                     a b:silent c:20000| -  | -          | b has been silent for 12 s, c is 20000 entries behind
                     a b c             | x  | -          | there is no node x
                     a b c:joining     | c  | -          | c does not vote yet
-                    a b c:silent      | c  | -          | c could not take over: c has been silent for 12 s
+                    a b c:silent      | c  | -          | c cannot become leader: c has been silent for 12 s
                     """)
     void aNodeThatHasEverythingTakesOver(
             String cluster, String to, String successor, String refusal) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What two nodes know of each other's reading. */
 final class FlowTest {
     private final Flow flow = new Flow();
 

@@ -33,7 +33,7 @@ class FrameHeaderTest {
     @Test
     void whatIsUnknownIsRefused() {
         assertThatThrownBy(() -> read(with(1, 9))).hasMessageContaining("unknown type 9");
-        assertThatThrownBy(() -> read(with(3, 7))).hasMessageContaining("7 where a zero belongs");
+        assertThatThrownBy(() -> read(with(3, 7))).hasMessageContaining("7 in the reserved byte");
     }
 
     @Test

@@ -23,7 +23,9 @@ class FrameTest {
         new Random(1).nextBytes(sent);
     }
 
-    /** A link on which 64 KiB take 30 ms. */
+    /**
+ * A stream that delivers 64 KiB per 30 ms.
+ */
     private static final class Narrow extends FilterInputStream {
         Narrow(byte[] bytes) {
             super(new ByteArrayInputStream(bytes));

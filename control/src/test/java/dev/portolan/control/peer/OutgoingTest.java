@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 
-/** Who writes a frame, and in which order they go out. */
+/**
+ * Tests which thread writes a frame, and the order of frames.
+ */
 @Timeout(20)
 final class OutgoingTest {
     private final Flow flow = new Flow();
@@ -72,7 +74,7 @@ final class OutgoingTest {
         }
         wire.await(199);
         wire.writers.clear();
-        wire.room.acquire(wire.room.availablePermits()); // the buffers below are full from now on
+        wire.room.acquire(wire.room.availablePermits()); // simulates full socket buffers
         assertThat(outgoing.send(frame(200, 10))).isTrue();
         assertThat(wire.writers).doesNotContain(Thread.currentThread());
     }
@@ -100,7 +102,9 @@ final class OutgoingTest {
         assertThat(wire.written()).isSorted().hasSize(Outgoing.QUEUE);
     }
 
-    /** Returns when its writer's thread waits for frames. */
+    /**
+ * Starts the writer thread and waits until it is idle.
+ */
     private Outgoing open(Outgoing outgoing) throws Exception {
         Thread writer = start(outgoing);
         assertThat(outgoing.enqueue(frame(1, 10))).isTrue();
@@ -130,7 +134,9 @@ final class OutgoingTest {
         return Frame.of(FrameType.NOTICE, 1, id, new byte[length]);
     }
 
-    /** Takes frames while it has room, and notes who wrote. */
+    /**
+ * A stream that records the writing threads, and blocks when it runs out of permits.
+ */
     private static final class Wire extends OutputStream {
         final Semaphore room = new Semaphore(1_000_000);
         final List<Thread> started = new ArrayList<>();
@@ -156,7 +162,9 @@ final class OutgoingTest {
             }
         }
 
-        /** The numbers of the frames that are complete, in the order in which they came. */
+        /**
+ * Returns the IDs of the completely written frames, in order.
+ */
         synchronized List<Long> written() throws IOException {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));
             List<Long> ids = new ArrayList<>();

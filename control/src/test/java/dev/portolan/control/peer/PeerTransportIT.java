@@ -43,7 +43,7 @@ class PeerTransportIT {
     private static final Duration DAY = Duration.ofDays(1);
     private static final MessageKind ECHO = new MessageKind(100, "echo", 64, 64);
     private static final MessageKind LARGER_ECHO = new MessageKind(100, "echo", 1024, 1024);
-    private static final MessageKind UNKNOWN = new MessageKind(101, "unheard of", 64, 64);
+    private static final MessageKind UNKNOWN = new MessageKind(101, "unregistered", 64, 64);
     private static final TestAuthority AUTHORITY = new TestAuthority("CN=ours");
 
     private final Map<NodeName, NodeAddress> peers = Map.of(id("a"), peer("a"), id("b"), peer("b"));
@@ -70,7 +70,7 @@ class PeerTransportIT {
         assertThat(echo(a, ECHO, "hello").get(10, TimeUnit.SECONDS)).isEqualTo("hello");
         assertThat(failure(echo(a, ECHO, "fail")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("node b could not answer a echo request")
+                .hasMessageContaining("node b failed to handle the echo request")
                 .hasMessageContaining("asked to fail");
     }
 
@@ -81,7 +81,7 @@ class PeerTransportIT {
         start("b", AUTHORITY.of("north", "b"));
         shown.set(AUTHORITY.credentials("portolan://south/a", DAY));
 
-        assertRefused(a, "portolan://south/a is of another control cluster; this one is north");
+        assertRefused(a, "portolan://south/a belongs to another control cluster; this one is north");
     }
 
     @Test
@@ -127,7 +127,7 @@ class PeerTransportIT {
                 .isInstanceOf(PeerTransport.NotSentException.class)
                 .hasMessageContaining("refused this node's certificate")
                 .hasMessageContaining("valid until");
-        awaitWarning("the certificate shown has expired");
+        awaitWarning("the presented certificate has expired");
     }
 
     @Test
@@ -145,7 +145,7 @@ class PeerTransportIT {
                 .isInstanceOf(PeerTransport.NotSentException.class)
                 .hasMessageContaining("refused this node's certificate")
                 .hasMessageContaining("issued by CN=theirs");
-        awaitWarning("of an unknown authority; this node believes CN=ours");
+        awaitWarning("signed by an unknown authority; this node trusts CN=ours");
     }
 
     @Test
@@ -167,7 +167,7 @@ class PeerTransportIT {
                             })
                     .isInstanceOf(IOException.class);
         }
-        awaitWarning("showed no certificate; nodes speak mutual TLS");
+        awaitWarning("presented no certificate; control nodes require mutual TLS");
     }
 
     @Test
@@ -178,7 +178,7 @@ class PeerTransportIT {
             socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8));
             assertThat(socket.getInputStream().readAllBytes()).hasSizeLessThan(64);
         }
-        awaitWarning("does not speak TLS; nodes speak mutual TLS 1.3");
+        awaitWarning("does not speak TLS; control nodes require mutual TLS 1.3");
     }
 
     @Test
@@ -199,9 +199,7 @@ class PeerTransportIT {
         assertThatThrownBy(() -> start("a", AUTHORITY.of("north", "b")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessage(
-                        "the certificate of this node is for portolan://north/b; it must have"
-                                + " portolan://north/a as its one subject alternative name of that"
-                                + " form");
+                        "the certificate of this node is for portolan://north/b; it must have portolan://north/a as its only subject alternative name of that form");
         NodeCredentials expired = AUTHORITY.credentials("portolan://north/a", DAY.negated());
         assertThatThrownBy(() -> start("a", () -> expired))
                 .isInstanceOf(IllegalStateException.class)
@@ -231,7 +229,7 @@ class PeerTransportIT {
 
         assertThat(failure(echo(a, UNKNOWN, "hello")))
                 .hasMessageContaining("node b refused")
-                .hasMessageContaining("a request of the unknown kind 101");
+                .hasMessageContaining("unknown request kind 101");
         Awaitility.await()
                 .atMost(PATIENCE)
                 .ignoreExceptions()
@@ -245,9 +243,9 @@ class PeerTransportIT {
 
         assertThat(failure(echo(a, ECHO, "x".repeat(65))))
                 .isInstanceOf(PeerTransport.NotSentException.class)
-                .hasMessageContaining("65 bytes; at most 64");
+                .hasMessageContaining("65 bytes exceeds the limit of 64");
         assertThat(failure(echo(a, LARGER_ECHO, "x".repeat(65))))
-                .hasMessageContaining("a echo request of 65 bytes; at most 64 are");
+                .hasMessageContaining("refused a frame from this node: echo request of 65 bytes exceeds the limit of 64");
     }
 
     @Test
@@ -273,7 +271,7 @@ class PeerTransportIT {
     private void assertRefused(PeerTransport caller, String objection) throws Exception {
         assertThat(failure(echo(caller, ECHO, "hello")))
                 .isInstanceOf(PeerTransport.NotSentException.class)
-                .hasMessageContaining("refused by the other side: " + objection);
+                .hasMessageContaining("rejected by the peer: " + objection);
         awaitWarning(objection);
     }
 

@@ -25,7 +25,9 @@ import java.util.Date;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** An authority for the nodes of one test. */
+/**
+ * A certificate authority that issues control node certificates for tests.
+ */
 public final class TestAuthority {
     private static final Duration DAY = Duration.ofDays(1);
 
@@ -44,16 +46,19 @@ public final class TestAuthority {
         return certificate;
     }
 
-    /** What a node shows that is what it says. */
+    /**
+ * Returns a source of valid credentials for a node.
+ */
     public CredentialSource of(String cluster, String node) {
         NodeCredentials credentials = credentials("portolan://" + cluster + "/" + node, DAY);
         return () -> credentials;
     }
 
     /**
-     * @param uri the subject alternative name
-     * @param left how long the certificate is valid from now on; may be negative
-     */
+ * Issues a certificate.
+ * @param uri the subject alternative name
+ * @param left the remaining validity; negative for an expired certificate
+ */
     public NodeCredentials credentials(String uri, Duration left) {
         KeyPair own = newKeys();
         X509Certificate issued =
@@ -97,7 +102,7 @@ public final class TestAuthority {
                                     new JcaContentSignerBuilder("SHA256withECDSA")
                                             .build(keys.getPrivate())));
         } catch (CertIOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalStateException("no certificate for a test", e);
+            throw new IllegalStateException("cannot sign the test certificate", e);
         }
     }
 

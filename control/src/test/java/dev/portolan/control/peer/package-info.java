@@ -1,4 +1,6 @@
-/** Connections between nodes, good ones and others. */
+/**
+ * Tests of the peer transport, with valid and misbehaving peers.
+ */
 @NullMarked
 package dev.portolan.control.peer;
 

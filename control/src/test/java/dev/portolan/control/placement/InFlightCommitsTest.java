@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** The loop's decisions while earlier commits are unanswered. */
+/**
+ * Tests how the scheduling loop accounts for capacity while commits are in flight. Effects are applied by hand to control their order.
+ */
 final class InFlightCommitsTest {
     private final PlacementLoop loop = new PlacementLoop(new Nearest());
     private FederationState state =

@@ -2,7 +2,9 @@ package dev.portolan.control.placement;
 
 import dev.portolan.model.resource.Document;
 
-/** Small manifests for stories. */
+/**
+ * Minimal manifests for the tests of the scheduling loop. Namespaced objects are in {@code shop}.
+ */
 final class Manifests {
     private Manifests() {}
 
@@ -11,8 +13,9 @@ final class Manifests {
     }
 
     /**
-     * @param calls the services that it calls, comma-separated
-     */
+ * Returns a Deployment that references the ConfigMap NAME-settings.
+ * @param calls the services that it calls, separated by commas
+ */
     static Document deployment(String name, int replicas, String cpu, String calls) {
         return Document.parse(
                 """
@@ -69,8 +72,9 @@ final class Manifests {
     }
 
     /**
-     * @param primary empty while there is none
-     */
+ * Returns a ProtectedApplication for the StatefulSet of the same name.
+ * @param primary the cluster with the primary volumes, or an empty string if there is none yet
+ */
     static Document protectedApplication(String name, String preferred, String primary) {
         String status =
                 primary.isEmpty()

@@ -19,9 +19,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A decider for stories, simple enough to know by heart: everything on one cluster. That is the
- * primary's, else where it is as long as that answers or is tolerated, else where a service that it
- * calls runs, else the first with room.
+ * A predictable fake scheduler that records its requests and puts all replicas on one cluster. In order of preference, it picks the cluster with the primary volumes, the current cluster while it is ready or tolerated, the cluster of a called service, or the first ready cluster with enough capacity.
  */
 final class Nearest implements PlacementDecider {
     final List<PlacementRequest> asked = new ArrayList<>();

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What becomes of workloads that are to be with others or away from them. */
+/**
+ * Tests that the scheduling loop orders and reschedules workloads according to their required affinity and anti-affinity.
+ */
 final class NeighboursTest {
     private static final Duration WHILE = Duration.ofSeconds(30);
     private static final ClusterName FRA = new ClusterName("fra");

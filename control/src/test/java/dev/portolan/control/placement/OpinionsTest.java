@@ -22,7 +22,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A plug-in is asked before a decision, which waits for it and never longer than it answers. */
+/**
+ * Tests that the scheduling loop calls placement plugins before a decision, and continues if a plugin fails or is missing.
+ */
 final class OpinionsTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -86,7 +88,7 @@ final class OpinionsTest {
         assertThat(begin(false)).hasAtLeastOneElementOfType(Effect.Commit.class);
         assertThat(decider.asked.getLast().opinions())
                 .extracting(PluginOpinion::fault)
-                .containsExactly("there is no PlacementPlugin taste");
+                .containsExactly("PlacementPlugin taste is missing or invalid");
     }
 
     private List<Effect> answer(Effect.Ask ask, PluginOpinion opinion, Instant now) {

@@ -31,7 +31,9 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The live driver over a store in memory, in real time. */
+/**
+ * Tests the scheduling loop's driver with real threads and real time, against an in-memory store.
+ */
 final class PlacementDriverIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Namespace SHOP = new Namespace("shop");
@@ -97,7 +99,9 @@ final class PlacementDriverIT {
                 .map(Placement::read);
     }
 
-    /** A leadership that a test turns on and off. */
+    /**
+ * Leadership that the test grants and revokes.
+ */
     private static final class SwitchedLeadership implements Leadership {
         private final AtomicReference<Optional<Term>> term =
                 new AtomicReference<>(Optional.of(new Term(1)));

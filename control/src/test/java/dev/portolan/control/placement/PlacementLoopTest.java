@@ -30,6 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests when the scheduling loop creates, updates and deletes Placements, with a fake scheduling algorithm and virtual time.
+ */
 final class PlacementLoopTest {
     private static final Duration WHILE = Duration.ofSeconds(30);
     private final Nearest decider = new Nearest();

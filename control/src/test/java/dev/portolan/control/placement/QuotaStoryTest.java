@@ -23,12 +23,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** The loop before a quota: what is held back, what is told, and what comes when there is room. */
+/**
+ * Tests how the scheduling loop enforces PlacementQuotas, reports their usage, and places waiting replicas when quota becomes available.
+ */
 final class QuotaStoryTest {
     private static final Duration WHILE = Duration.ofSeconds(30);
     private final Story story = new Story(new WithinQuotas());
 
-    /** Puts what the quotas admit on {@code fra}. */
+    /**
+ * A fake scheduler that places as many replicas on {@code fra} as the quotas allow.
+ */
     private static final class WithinQuotas implements PlacementDecider {
         @Override
         public Plan decide(FleetView fleet, PlacementRequest request, Instant now) {

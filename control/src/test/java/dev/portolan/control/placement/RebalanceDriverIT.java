@@ -39,7 +39,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A rebalance from its object to its end, with moves that a test proposes. */
+/**
+ * Tests the life cycle of a Rebalance object, with scripted moves in place of the rebalancing algorithm.
+ */
 final class RebalanceDriverIT {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Namespace SHOP = new Namespace("shop");
@@ -108,7 +110,7 @@ final class RebalanceDriverIT {
         RebalanceSteps.Next end = next(running, late, begin.plusSeconds(300)).orElseThrow();
         assertThat(end.moves()).isEmpty();
         assertThat(end.status().phase()).isEqualTo(Phase.Stopped);
-        assertThat(end.status().message()).endsWith("moved to: shop/web-deployment");
+        assertThat(end.status().message()).endsWith("not ready after 5 minutes: shop/web-deployment");
 
         Rebalance stopped = new Rebalance("now", running.spec(), end.status());
         assertThat(next(stopped, late, begin.plusSeconds(300 + 3599))).isEmpty();

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A decision that is made once more is the same, whatever has happened since. */
+/**
+ * Tests that replaying a scheduling decision gives the original result, even after the federation has changed.
+ */
 final class RecalledDecisionsTest {
     private final Story story = new Story(new Nearest());
     private final PlacementReview review = new RecalledDecisions(new Nearest(), story::state);

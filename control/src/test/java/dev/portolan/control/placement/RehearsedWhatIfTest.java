@@ -32,7 +32,9 @@ import org.junit.jupiter.api.Test;
 import java.util.Arrays;
 import java.util.List;
 
-/** What would become of placements, and that nothing does. */
+/**
+ * Tests that what-if queries predict placement changes without modifying the real state.
+ */
 final class RehearsedWhatIfTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final WorkloadRef WEB =
@@ -153,8 +155,8 @@ final class RehearsedWhatIfTest {
                                                 new Namespace("shop"),
                                                 "nobody"),
                                         1)))
-                .hasMessage("there is no deployment/nobody in shop");
+                .hasMessage("deployment/nobody not found in namespace shop");
         assertThatThrownBy(() -> suppose(new Joined(aCluster("fra").document())))
-                .hasMessage("fra is a member already");
+                .hasMessage("member cluster fra already exists");
     }
 }

@@ -17,6 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+/**
+ * Tests that the scheduling loop remembers which clusters hold a workload's volumes, and passes that to the scheduler.
+ */
 class RetainedVolumesTest {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName LON = new ClusterName("lon");

@@ -21,8 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A decider for stories about neighbours: {@link Nearest} on the clusters that required (anti-)
- * affinity leaves, taken cluster by cluster. Where it leaves none, what runs stays.
+ * A fake scheduler that filters clusters by required affinity and anti-affinity, then delegates to {@link Nearest}. Every topology key is treated as {@code cluster}. If no cluster passes, a running workload stays where it is.
  */
 final class Sociable implements PlacementDecider {
     private final PlacementDecider nearest = new Nearest();
@@ -83,7 +82,6 @@ final class Sociable implements PlacementDecider {
                 .toList();
     }
 
-    /** Where they are, of the clusters that answer. */
     private static Set<ClusterName> runOn(List<Neighbour> neighbours, FleetView fleet) {
         Set<ClusterName> clusters = new HashSet<>();
         neighbours.forEach(neighbour -> clusters.addAll(neighbour.clusters()));

@@ -5,7 +5,9 @@ import dev.portolan.model.resource.ResourceStore;
 import dev.portolan.model.resource.Write;
 import dev.portolan.model.resource.WriteOutcome;
 
-/** Commits by a plain write; capacity is not checked. */
+/**
+ * A fake committer that writes the Placement directly to the store, without checking capacity or quotas.
+ */
 record StoreCommitter(ResourceStore store) implements PlanCommitter {
     @Override
     public Outcome commit(Commit commit) {

@@ -27,8 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One loop over the real state machine in virtual time: objects are applied, time passes, and the
- * loop's effects are carried out at once. Fails when the loop does not come to rest.
+ * A fluent test harness that runs the scheduling loop against the real state machine in virtual time. Each change returns after the loop has become idle, and throws if the loop does not converge.
  */
 final class Story {
     private static final Map<String, ResourceType> TYPES =
@@ -76,12 +75,16 @@ final class Story {
         return rehearsal.now();
     }
 
-    /** Decisions that were put in force. */
+    /**
+ * Returns the number of decisions that were committed.
+ */
     int commits() {
         return rehearsal.commits();
     }
 
-    /** Everything that the loop has written. */
+    /**
+ * Returns the number of object changes that the loop has made, including commits.
+ */
     int writes() {
         return rehearsal.writes();
     }
@@ -114,7 +117,9 @@ final class Story {
         return write(List.of(new Write.Delete(key(object), Optional.empty())));
     }
 
-    /** Lets time pass, waking the loop whenever it wants. */
+    /**
+ * Advances virtual time and fires the loop's timers.
+ */
     Story pass(Duration duration) {
         rehearsal.pass(duration);
         return this;
@@ -133,7 +138,9 @@ final class Story {
         return stored("Placement", name).map(object -> Placement.read(object.content()));
     }
 
-    /** Replicas by cluster. */
+    /**
+ * Returns the replica assignment of the named Placement, which must exist.
+ */
     Map<String, Integer> shares(String name) {
         Map<String, Integer> shares = new LinkedHashMap<>();
         find(name)
@@ -159,7 +166,7 @@ final class Story {
         ResourceType type = TYPES.get(object.kind());
         if (type == null) {
             throw new IllegalArgumentException(
-                    "a story has no " + object.kind().toLowerCase(Locale.ROOT));
+                    "the harness does not support the kind " + object.kind().toLowerCase(Locale.ROOT));
         }
         return new ResourceKey(type, object.namespace(), object.name());
     }

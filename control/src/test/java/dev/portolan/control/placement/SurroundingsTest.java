@@ -39,7 +39,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/** What decisions are made on, followed change by change, beside the same assembled anew. */
+/**
+ * Applies random changes and checks that an incrementally updated view gives the scheduler the same input as one built from scratch.
+ */
 final class SurroundingsTest {
     private static final Namespace SHOP = new Namespace("shop");
     private static final List<String> CLUSTERS = List.of("ams", "fra", "lon", "zrh");

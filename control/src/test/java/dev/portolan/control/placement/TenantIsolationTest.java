@@ -30,7 +30,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Stored objects that admission would refuse, or that break a decision, affect only themselves. */
+/**
+ * Tests that one tenant's invalid, oversized or numerous objects cannot break or starve scheduling for others, even if they bypassed admission.
+ */
 final class TenantIsolationTest {
     private static final Document POLICY =
             aPolicy("all").selecting("apps/v1", "Deployment").document();

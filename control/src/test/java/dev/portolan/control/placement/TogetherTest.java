@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Workloads of so many replicas in two clusters; each fills the first with room for all of it. */
+/**
+ * Tests the batch optimizer with a first-fit scheduler and two clusters that hold 10 and 6 replicas. Each workload is named after its replica count and must fit into one cluster.
+ */
 final class TogetherTest {
     private final Table table = new Table(Map.of("ams", 10, "fra", 6));
 
@@ -77,7 +79,7 @@ final class TogetherTest {
             Map<String, String> places = new LinkedHashMap<>();
             new Together<>(this)
                     .improve(first)
-                    .forEach((workload, plan) -> places.put(workload, place(plan)));
+                    .forEach((workload, plan) -> places.put(workload, clusterOf(plan)));
             assertThat(seated.keySet()).containsExactlyInAnyOrder(workloads);
             return places;
         }
@@ -89,7 +91,7 @@ final class TogetherTest {
                     .sum();
         }
 
-        private static String place(Plan plan) {
+        private static String clusterOf(Plan plan) {
             return plan.clusters().isEmpty()
                     ? "nowhere"
                     : plan.clusters().getFirst().cluster().value();
@@ -140,7 +142,7 @@ final class TogetherTest {
 
         @Override
         public boolean isCrowded(Plan plan) {
-            return place(plan).equals(crowded);
+            return clusterOf(plan).equals(crowded);
         }
     }
 }

@@ -14,7 +14,9 @@ class WaitingTest {
 
     private final Waiting waiting = new Waiting();
 
-    /** Otherwise the loop would wake for it again and again without a pause. */
+    /**
+ * A timer that stayed due would make the scheduling loop spin.
+ */
     @Test
     void whoIsOverdueIsToldOfOnceThoughNobodyDecides() {
         assertThat(waiting.waits(KEY, Instant.EPOCH)).isTrue();

@@ -17,6 +17,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
+/**
+ * Tests how the scheduling loop handles Services, DaemonSets, Jobs, and workloads adopted from member clusters.
+ */
 class WorkloadLifecycleTest {
     private final Nearest decider = new Nearest();
     private final Story story =

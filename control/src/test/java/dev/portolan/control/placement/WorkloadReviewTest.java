@@ -43,8 +43,8 @@ final class WorkloadReviewTest {
     void aWorkloadThatIsSetAsideCannotGrow() {
         storePlacementAfter(deployment("web", 3, "-1"));
 
-        assertRefused(deployment("web", 3, "2"), "while it is set aside");
-        assertRefused(deployment("web", 4, "1"), "while it is set aside");
+        assertRefused(deployment("web", 3, "2"), "while the scheduler skips it");
+        assertRefused(deployment("web", 4, "1"), "while the scheduler skips it");
         review.check(deployment("web", 3, "500m"), Optional.of(WEB));
     }
 

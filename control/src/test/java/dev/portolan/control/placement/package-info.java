@@ -1,4 +1,6 @@
-/** Stories of the placing loop in virtual time over the real state machine. */
+/**
+ * Tests of the scheduling loop. Most run it against the real state machine in virtual time, through {@code SchedulingLoopHarness}.
+ */
 @NullMarked
 package dev.portolan.control.placement;
 

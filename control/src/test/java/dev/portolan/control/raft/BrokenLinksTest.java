@@ -12,13 +12,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three nodes and every choice of the links between them that are broken, each one way. */
+/**
+ * Runs three nodes under every combination of one-way link failures that leaves a connected quorum.
+ */
 class BrokenLinksTest {
     private static final Duration LONG = Duration.ofSeconds(20);
 
     record Link(String from, String to) {}
 
-    /** The way back of each is beside it. */
+    /**
+ * Each link is adjacent to its reverse.
+ */
     private static final List<Link> LINKS =
             List.of(
                     new Link("a", "b"),

@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What clients have asked of one node, and what it tells them. */
+/**
+ * The pending client requests of one simulated node. Their results are reported to the invariant checker.
+ */
 final class Calls {
     private final SimulatedCluster cluster;
     private final Map<Long, Position> commands = new HashMap<>();
@@ -37,7 +39,9 @@ final class Calls {
                 });
     }
 
-    /** Another leader may have put another entry where a command was to be. */
+    /**
+ * Acknowledges a proposal, unless a later leader has replaced its entry.
+ */
     void applied(Entry entry) {
         if (entry.position().equals(commands.remove(entry.index()))) {
             cluster.witness().see(new Fact.Acknowledged(entry.position()));
@@ -45,8 +49,8 @@ final class Calls {
     }
 
     /**
-     * Others may be told as well what is committed, so that they can answer from what they have.
-     */
+ * Completes the confirmed reads, and passes each read index to all nodes, as follower reads could.
+ */
     void answerReads(Raft raft, long term) {
         reads.removeIf(read -> {
             boolean isConfirmed =

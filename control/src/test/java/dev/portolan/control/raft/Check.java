@@ -9,9 +9,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** One promise of Raft, held against everything that happens. */
+/**
+ * A Raft safety property, checked against every event of a simulation.
+ */
 interface Check {
-    /** All of them. */
+    /**
+ * Returns a new instance of every invariant.
+ */
     static List<Check> all() {
         return List.of(
                 new OneLeaderATerm(),
@@ -25,14 +29,18 @@ interface Check {
                 new ExcludedAreSilent());
     }
 
-    /** What is wrong, if something is. */
+    /**
+ * Records an event and returns a description of the violation it causes, if any.
+ */
     Optional<String> see(Fact fact);
 
     private static Optional<String> complainIf(boolean wrong, Supplier<String> words) {
         return wrong ? Optional.of(words.get()) : Optional.empty();
     }
 
-    /** Election safety. */
+    /**
+ * At most one leader is elected in a term.
+ */
     final class OneLeaderATerm implements Check {
         private final Map<Long, Fact.Leads> leaders = new HashMap<>();
 
@@ -43,11 +51,13 @@ interface Check {
             }
             Fact.Leads other = leaders.putIfAbsent(leads.term(), leads);
             return complainIf(
-                    other != null, () -> leads.node() + " leads in the term of " + other.node());
+                    other != null, () -> leads.node() + " was elected in the same term as " + other.node());
         }
     }
 
-    /** A node's term only rises, and in one term it votes for one node. */
+    /**
+ * A node's term never decreases, and it votes for at most one candidate per term.
+ */
     final class OneBallotATerm implements Check {
         private final Map<Long, Fact.Voted> ballots = new HashMap<>();
 
@@ -67,7 +77,9 @@ interface Check {
         }
     }
 
-    /** Where two logs have an entry of the same term, they are equal up to there. */
+    /**
+ * Two logs that have an entry with the same index and term are identical up to that entry.
+ */
     final class LogsMatch implements Check {
         private final Map<Position, Fact.Appended> entries = new HashMap<>();
 
@@ -82,11 +94,13 @@ interface Check {
                             && (!other.before().equals(appended.before())
                                     || !Arrays.equals(
                                             other.entry().payload(), appended.entry().payload())),
-                    () -> appended + " is not " + other);
+                    () -> appended + " conflicts with " + other);
         }
     }
 
-    /** At one index one entry is committed, whoever says so and however often. */
+    /**
+ * All nodes commit the same entry at an index, and it never changes.
+ */
     final class CommittedStays implements Check {
         private final Map<Long, Entry> committed = new HashMap<>();
 
@@ -100,11 +114,13 @@ interface Check {
                     before != null
                             && !(before.position().equals(news.entry().position())
                                     && Arrays.equals(before.payload(), news.entry().payload())),
-                    () -> news + " where " + before + " is committed");
+                    () -> news + " conflicts with the committed entry " + before);
         }
     }
 
-    /** Leader completeness: what was committed in one term is in the logs of later leaders. */
+    /**
+ * An entry committed in one term is in the log of every later leader.
+ */
     final class LeadersHaveWhatIsCommitted implements Check {
         private final NavigableMap<Long, Position> newest = new TreeMap<>();
 
@@ -118,7 +134,7 @@ interface Check {
             } else if (fact instanceof Fact.Leads leads) {
                 for (Position position : newest.headMap(leads.term()).values()) {
                     if (!has(leads.log(), position)) {
-                        return Optional.of(leads.node() + " leads without " + position);
+                        return Optional.of(leads.node() + " was elected without the committed entry " + position);
                     }
                 }
             }
@@ -132,7 +148,9 @@ interface Check {
         }
     }
 
-    /** State machine safety: the same came of the same entries on all nodes. */
+    /**
+ * All nodes have the same state after applying the same index.
+ */
     final class AppliedAlike implements Check {
         private final Map<Long, Fact.Applied> states = new HashMap<>();
 
@@ -144,11 +162,13 @@ interface Check {
             Fact.Applied other = states.putIfAbsent(applied.index(), applied);
             return complainIf(
                     other != null && other.state() != applied.state(),
-                    () -> applied + " is not " + other);
+                    () -> applied + " diverges from " + other);
         }
     }
 
-    /** What a client was told to have taken effect is where it was, and in the state at the end. */
+    /**
+ * An acknowledged write is never replaced, and is part of the final state.
+ */
     final class AcknowledgedStays implements Check {
         private final NavigableMap<Long, Position> acknowledged = new TreeMap<>();
         private final Map<Long, Position> committed = new HashMap<>();
@@ -167,7 +187,7 @@ interface Check {
                     fact instanceof Fact.Settled end
                             && !acknowledged.isEmpty()
                             && acknowledged.lastKey() > end.index(),
-                    () -> acknowledged.lastEntry() + " was acknowledged, and " + fact);
+                    () -> acknowledged.lastEntry() + " was acknowledged, but the run ended with " + fact);
         }
 
         private Optional<String> compare(long index) {
@@ -179,7 +199,9 @@ interface Check {
         }
     }
 
-    /** A read sees what anybody was told before it began. */
+    /**
+ * A read reflects every entry that was acknowledged or applied before it started.
+ */
     final class ReadsAreFresh implements Check {
         private final Map<Long, Long> floors = new HashMap<>();
         private long newest;
@@ -194,7 +216,7 @@ interface Check {
                     long floor = floors.remove(answer.read());
                     return complainIf(
                             answer.index() < floor,
-                            () -> answer + " began when " + floor + " was known");
+                            () -> answer + " is stale: index " + floor + " was visible before it started");
                 }
                 default -> {}
             }
@@ -202,13 +224,15 @@ interface Check {
         }
     }
 
-    /** A node that was told that it does not belong to the cluster says nothing more. */
+    /**
+ * A node sends no messages after it learns of its exclusion.
+ */
     final class ExcludedAreSilent implements Check {
         @Override
         public Optional<String> see(Fact fact) {
             return complainIf(
                     fact instanceof Fact.Said said && said.isExcluded(),
-                    () -> "although excluded, " + fact);
+                    () -> "an excluded node sent a message: " + fact);
         }
     }
 }

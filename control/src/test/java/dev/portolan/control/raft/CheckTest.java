@@ -11,12 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Each check finds what no other does. */
+/**
+ * Verifies that each invariant detects a violation that no other one does.
+ */
 class CheckTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");
 
-    /** What happened, and which check it must not pass. */
+    /**
+ * A history of events and the invariant that must reject it.
+ */
     record Broken(Class<? extends Check> by, List<Fact> facts) {
         Broken(Class<? extends Check> by, Fact... facts) {
             this(by, List.of(facts));

@@ -2,7 +2,9 @@ package dev.portolan.control.raft;
 
 import java.util.random.RandomGenerator;
 
-/** Write to and read from every node that believes that it leads. */
+/**
+ * Simulated clients that send random reads and writes to every node that considers itself the leader.
+ */
 final class Clients {
     private static final long PAUSE = 60_000_000;
 

@@ -11,8 +11,7 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 
 /**
- * How long nobody leads, in virtual time over a quick network, from many seeds. An election timeout
- * is a second; two nodes that stand at once must not cost another one.
+ * Measures the time without a leader over many seeds, in virtual time on a fast network. The election timeout is one second, and a split vote must not cost a second timeout.
  */
 class ElectionTimesTest {
     private static final int SEEDS = 1_000;
@@ -56,7 +55,9 @@ class ElectionTimesTest {
         return steps * STEP.toMillis();
     }
 
-    /** Milliseconds, the shortest first. */
+    /**
+ * Runs the scenario for each seed and returns the sorted durations in milliseconds.
+ */
     private static long[] measure(LongUnaryOperator one) {
         return LongStream.rangeClosed(1, SEEDS).map(one).sorted().toArray();
     }

@@ -4,42 +4,56 @@ import dev.portolan.model.control.NodeName;
 
 import java.util.Optional;
 
-/** What {@link Check}s are told, in the order in which it happened. */
+/**
+ * An event in a Raft simulation. Each {@link Check} receives all events in order.
+ */
 sealed interface Fact {
-    /** A node has put a ballot on its disk. */
+    /**
+ * A node persisted its term and vote.
+ */
     record Voted(NodeName node, long disk, long term, Optional<NodeName> vote) implements Fact {}
 
-    /** A node has begun to lead. */
+    /**
+ * A node won an election.
+ */
     record Leads(NodeName node, long term, Log log) implements Fact {}
 
-    /** An entry has come into a node's log. */
+    /**
+ * A node appended an entry to its log.
+ */
     record Appended(NodeName node, Position before, Entry entry) implements Fact {}
 
     /**
-     * A node has learned that an entry is committed.
-     *
-     * @param term in which it has
-     */
+ * A node learned that an entry is committed.
+ * @param term the node's term at that time
+ */
     record Committed(NodeName node, long term, Entry entry) implements Fact {}
 
     /**
-     * A node has applied everything up to an entry.
-     *
-     * @param state what has come of it
-     */
+ * A node applied the log up to an index.
+ * @param state a hash of the resulting state
+ */
     record Applied(NodeName node, long index, long state) implements Fact {}
 
-    /** A client was told that its command has taken effect. */
+    /**
+ * A client's command was acknowledged.
+ */
     record Acknowledged(Position command) implements Fact {}
 
     record ReadBegun(long read) implements Fact {}
 
-    /** A client was told what has come of everything up to an entry. */
+    /**
+ * A read returned the state at an index.
+ */
     record ReadAnswered(long read, long index) implements Fact {}
 
-    /** A node sends a message. */
+    /**
+ * A node sent a message.
+ */
     record Said(NodeName node, boolean isExcluded, Message message) implements Fact {}
 
-    /** Everybody who belongs to the cluster has applied everything up to an entry. */
+    /**
+ * All members have applied the log up to an index.
+ */
     record Settled(long index) implements Fact {}
 }

@@ -10,7 +10,9 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-/** Everything that can go wrong, and what people do meanwhile. */
+/**
+ * A source of random node, disk and network faults, leadership transfers and membership changes for a simulated cluster.
+ */
 final class Faults {
     private static final long SECOND = 1_000_000_000;
 
@@ -21,7 +23,9 @@ final class Faults {
     private final long pause;
     private boolean isOver;
 
-    /** Each seed has faults of its own, since some hide what others show. */
+    /**
+ * Enables a random subset of the faults for each seed, because some faults mask the bugs that others expose.
+ */
     Faults(SimulatedCluster cluster, Operator operator) {
         this.cluster = cluster;
         this.operator = operator;
@@ -100,7 +104,9 @@ final class Faults {
         }
     }
 
-    /** Founders who have all lost their disks would begin again: no message tells them better. */
+    /**
+ * Returns true if another initial member still has its disk. If none did, they would bootstrap a new cluster.
+ */
     private boolean isKnownToFounders(SimulatedNode node) {
         return node.founding().all().stream()
                 .anyMatch(member ->
@@ -167,7 +173,9 @@ final class Faults {
         operator.want(next);
     }
 
-    /** Often the leader: it has most to lose. */
+    /**
+ * Picks a node with a bias towards the leader, where faults matter most.
+ */
     private SimulatedNode someNode() {
         List<SimulatedNode> all = List.copyOf(cluster.nodes());
         SimulatedNode any = all.get(random.nextInt(all.size()));

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** One follower, and what others may send it. */
+/**
+ * Tests a single follower with hand-written messages.
+ */
 class FollowingTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");
@@ -148,7 +150,9 @@ class FollowingTest {
                 .contains(new Letter(D, new Message.Vote(2, false, true, DISK)));
     }
 
-    /** The newest that is committed, since one who was removed may have members that never were. */
+    /**
+ * The message carries the commit index, because a removed node may hold a membership that was never committed.
+ */
     @Test
     void saysUpToWhichEntryANodeIsKnownNotToBelong() {
         haveTwoCommitted();
@@ -195,7 +199,9 @@ class FollowingTest {
         raft.turn(0);
     }
 
-    /** What it answers when it has not heard a leader for long. */
+    /**
+ * Delivers a RequestVote long after the election timeout and returns the follower's messages.
+ */
     private List<Letter> askedBy(NodeName candidate, Position last) {
         long later = Duration.ofSeconds(10).toNanos();
         long disk = candidate.equals(B) ? 2 : 4;

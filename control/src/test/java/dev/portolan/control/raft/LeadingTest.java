@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** One leader, and what the others may answer. */
+/**
+ * Tests a single leader with hand-written responses.
+ */
 class LeadingTest {
     private static final NodeName A = new NodeName("a");
     private static final NodeName B = new NodeName("b");
@@ -23,7 +25,9 @@ class LeadingTest {
     private final MemoryLog log = new MemoryLog((before, entry) -> {});
     private Raft raft;
 
-    /** Leads in term 2, with an entry of term 1 that nobody else has. */
+    /**
+ * Elects node a in term 2, with an entry from term 1 that no other node has.
+ */
     @BeforeEach
     void lead() {
         Members members = Members.NONE.with(known(A, 1)).with(known(B, 2)).with(known(C, 3));
@@ -105,7 +109,9 @@ class LeadingTest {
         assertThat(asked(NOW + Duration.ofMillis(2).toNanos())).containsExactly(B);
     }
 
-    /** Commits a command, which one of the others has on its disk after so many milliseconds. */
+    /**
+ * Commits a command that the follower acknowledges after {@code millis}.
+ */
     private void time(NodeName follower, int millis) {
         raft.propose(List.of(new byte[0]));
         long number = 0;

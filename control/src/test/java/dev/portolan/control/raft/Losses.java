@@ -6,20 +6,25 @@ import java.util.Collection;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Who has lost a disk, and who else can without anything being lost for good. */
+/**
+ * The limit on simulated disk losses, which ensures that a quorum always keeps its data.
+ */
 record Losses(Collection<SimulatedNode> nodes, Function<NodeName, SimulatedNode> byName) {
-    /** Whether a member still has what it remembers under the name of its disk. */
+    /**
+ * Returns true if the node still has the disk that the membership records.
+ */
     boolean isIntact(Member member) {
         SimulatedNode node = byName.apply(member.id());
         return member.disk() == Member.UNKNOWN ? !node.hasLostDisk() : member.disk() == node.disk();
     }
 
-    /** Whether these members can ever agree on anything. */
     boolean canWork(Members members) {
         return members.isMajority(this::isIntact);
     }
 
-    /** By what any node takes for the members, now or once those who join vote. */
+    /**
+ * Returns true if an intact quorum would remain in every node's membership, even after a learner is promoted.
+ */
     boolean canLose(SimulatedNode node) {
         return nodes.stream()
                 .map(SimulatedNode::members)

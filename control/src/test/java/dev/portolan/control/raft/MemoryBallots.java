@@ -5,7 +5,9 @@ import dev.portolan.model.control.NodeName;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Ballots that outlive a {@link Raft}, as those on a disk do. */
+/**
+ * An in-memory term and vote that survive the simulated restart of a {@link Raft} node.
+ */
 final class MemoryBallots implements BallotBox {
     private final BiConsumer<Long, Optional<NodeName>> listener;
     private long term;
@@ -36,7 +38,9 @@ final class MemoryBallots implements BallotBox {
         listener.accept(term, vote);
     }
 
-    /** Is as it was before the last was recorded. */
+    /**
+ * Reverts the last save, as if it had not been synced.
+ */
     void forget() {
         term = termBefore;
         vote = voteBefore;

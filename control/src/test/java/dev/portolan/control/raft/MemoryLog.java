@@ -7,18 +7,21 @@ import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A log in memory that knows what a disk would have of it: after a crash there is what was forced,
- * and perhaps some of what was done since, in its order.
+ * An in-memory log that models durability: a crash preserves the synced operations and a random prefix of the later ones.
  */
 final class MemoryLog implements Log {
     private static final int FEW = 5;
 
-    /** Is told the end of the log and the entry that comes behind it. */
+    /**
+ * Called on each append with the previous last position and the new entry.
+ */
     private final BiConsumer<Position, Entry> listener;
 
     private final List<Entry> entries = new ArrayList<>();
 
-    /** Cut off here, but still on disk. */
+    /**
+ * Entries whose truncation is not synced yet, so a crash can bring them back.
+ */
     private final List<Entry> ghosts = new ArrayList<>();
 
     private Position base = Position.START;
@@ -44,7 +47,9 @@ final class MemoryLog implements Log {
         return index == base.index() ? base.term() : entry(index).term();
     }
 
-    /** A few at a time, as if they were large. */
+    /**
+ * Returns only a few entries per call, as if they were large.
+ */
     @Override
     public List<Entry> read(long from, int bytes) {
         int first = offset(from);
@@ -89,7 +94,9 @@ final class MemoryLog implements Log {
         return entries.get(offset(index));
     }
 
-    /** Drops entries that a snapshot covers, but for the last few. */
+    /**
+ * Discards the entries that a snapshot covers, except for the last {@code retained}.
+ */
     void compact(Snapshot taken, int kept) {
         snapshot = Optional.of(taken);
         long last = taken.last().index() - kept;

@@ -6,7 +6,9 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 
-/** Links on which one message with entries takes longer than an election timeout. */
+/**
+ * Tests links so slow that one AppendEntries request takes longer than an election timeout.
+ */
 class NarrowLinksTest {
     private static final long CARRYING = Duration.ofMillis(3_500).toNanos();
     private static final int COMMANDS = 60;

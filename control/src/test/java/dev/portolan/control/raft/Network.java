@@ -10,37 +10,49 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Carries what nodes say to each other, as well as it is told to. */
+/**
+ * A simulated network that can delay, drop, duplicate and reorder Raft messages, and block links.
+ */
 final class Network {
-    /** Takes what has arrived. */
+    /**
+ * The callback for delivered messages.
+ */
     interface Receiver {
         void receive(NodeName to, NodeName from, Message message);
 
-        /** Part of a long message has arrived. */
+        /**
+ * Reports that part of a large message has arrived.
+ */
         void arriving(NodeName to, NodeName from);
     }
 
     /**
-     * @param delay of a message at most, in nanoseconds
-     * @param lost of all messages
-     * @param doubled of all messages
-     * @param overtaken of all messages: connections keep their order, but one may follow another
-     * @param carrying what a message with entries takes on its way, one after the other, in
-     *     nanoseconds; 0 for a wide link
-     */
+ * The behavior of all links.
+ * @param delay the upper bound of the random delay
+ * @param lost the fraction of messages dropped
+ * @param doubled the fraction delivered twice
+ * @param overtaken the fraction that may be reordered, as happens across a reconnect
+ * @param carrying the time for which a message with entries occupies the link, or 0 for unlimited bandwidth
+ */
     record Quality(long delay, double lost, double doubled, double overtaken, long carrying) {
         static final Quality GOOD = new Quality(1_000_000, 0, 0, 0, 0);
 
-        /** Wide enough for heartbeats only. */
+        /**
+ * Returns a lossless link on which only messages with entries are slow.
+ */
         static Quality narrow(long carrying) {
             return new Quality(1_000_000, 0, 0, 0, carrying);
         }
     }
 
-    /** How often a long message is noticed while it arrives. */
+    /**
+ * The interval between progress reports while a large message is arriving.
+ */
     private static final long PIECE = 50_000_000;
 
-    /** Long messages that wait for a narrow link; more are dropped. */
+    /**
+ * The number of large messages that can queue on a slow link. Further ones are dropped.
+ */
     private static final int WAITING = 4;
 
     private record Link(NodeName from, NodeName to) {}
@@ -73,12 +85,16 @@ final class Network {
         quality = next;
     }
 
-    /** From now on nothing goes this way; the other way is not touched. */
+    /**
+ * Blocks a link in one direction only.
+ */
     void cut(NodeName from, NodeName to) {
         cut.add(new Link(from, to));
     }
 
-    /** Nothing reaches it, and it reaches nobody. */
+    /**
+ * Blocks both directions between a node and each of the others.
+ */
     void cutOff(NodeName one, Collection<NodeName> others) {
         others.forEach(other -> {
             cut(one, other);

@@ -8,8 +8,7 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Sees to it that certain nodes are the cluster, one change after the other: removes and adds again
- * those that have lost their disk, and never takes away the last that the others need.
+ * A simulated administrator that moves the membership towards a desired set of nodes, one change at a time. It replaces nodes that lost their disk and never removes a node that the quorum needs.
  */
 final class Operator {
     private static final long PAUSE = 400_000_000;
@@ -29,7 +28,6 @@ final class Operator {
         cluster.time().in(random.nextLong(PAUSE), this::begin);
     }
 
-    /** From now on the cluster shall be these. */
     void want(Set<NodeName> next) {
         wanted = new TreeSet<>(next);
     }
@@ -38,7 +36,9 @@ final class Operator {
         return wanted;
     }
 
-    /** Whether the cluster is as wanted, and everybody in it votes. */
+    /**
+ * Returns true if the members are exactly the desired nodes, and all are voters with intact disks.
+ */
     boolean isDone() {
         return cluster.leader()
                 .map(SimulatedNode::members)

@@ -7,7 +7,9 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** A cluster that lives through faults, and what must become of it when they end. */
+/**
+ * One seeded simulation run: injects faults into a Raft cluster under load, then checks that it recovers once they stop.
+ */
 final class RaftSimulation {
     private static final Duration TROUBLE = Duration.ofSeconds(30);
     private static final Duration LEADERLESS = Duration.ofSeconds(10);
@@ -28,10 +30,9 @@ final class RaftSimulation {
     }
 
     /**
-     * Tells how it came to it when something is wrong.
-     *
-     * @return what was seen to happen
-     */
+ * Runs one seed. A failure includes a trace of the last events.
+ * @return the event and message types that occurred
+ */
     static Set<Class<?>> run(long seed, Sabotage sabotage) {
         RaftSimulation simulation = new RaftSimulation(seed, sabotage);
         try {
@@ -48,7 +49,9 @@ final class RaftSimulation {
         return simulation.cluster.witness().seen();
     }
 
-    /** Its last lines: the same seed tells the same story. */
+    /**
+ * Reruns a seed with tracing and returns the last lines. Runs are deterministic.
+ */
     private static Collection<String> retell(long seed, Sabotage sabotage) {
         Deque<String> lines = new ArrayDeque<>();
         RaftSimulation simulation = new RaftSimulation(seed, sabotage);
@@ -63,7 +66,7 @@ final class RaftSimulation {
                 });
         try {
             simulation.run();
-            lines.add("It went another way this time.");
+            lines.add("The replay did not fail: the simulation is not deterministic.");
         } catch (AssertionError | RuntimeException e) {
             lines.add(String.valueOf(e.getMessage()));
         }
@@ -76,9 +79,9 @@ final class RaftSimulation {
         faults.begin();
         cluster.run(TROUBLE);
         faults.end();
-        within(LEADERLESS, "somebody leads", () -> cluster.leader().isPresent());
-        within(REPAIR, operator.wanted() + " are the cluster", operator::isDone);
-        within(REPAIR, "whoever does not belong knows it", this::isEverybodyTold);
+        within(LEADERLESS, "a leader is elected", () -> cluster.leader().isPresent());
+        within(REPAIR, "the membership is " + operator.wanted(), operator::isDone);
+        within(REPAIR, "removed nodes learn of their removal", this::isEverybodyTold);
         clients.end();
         cluster.run(QUIET);
         everybodyWrites();
@@ -93,12 +96,14 @@ final class RaftSimulation {
         if (cluster.settle() != leader
                 || leader.term() != term
                 || leader.last() != before + cluster.members().size()) {
-            throw new AssertionError(leader.id() + " did not go on to lead\n" + cluster);
+            throw new AssertionError(leader.id() + " did not stay leader and commit every write\n" + cluster);
         }
         cluster.witness().see(new Fact.Settled(leader.applied()));
     }
 
-    /** Who knows nobody that votes any more cannot be told. */
+    /**
+ * Returns true if the removed nodes know of their removal. A node that knows no current voter cannot find out, and is skipped.
+ */
     private boolean isEverybodyTold() {
         return cluster.nodes().stream()
                 .filter(node -> !operator.wanted().contains(node.id()))
@@ -115,7 +120,7 @@ final class RaftSimulation {
 
     private void within(Duration time, String what, BooleanSupplier condition) {
         if (!cluster.runUntil(condition, time)) {
-            throw new AssertionError("not within " + time + ": " + what + "\n" + cluster);
+            throw new AssertionError("expected within " + time + ": " + what + "\n" + cluster);
         }
     }
 }

@@ -16,9 +16,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Clusters that live through every fault, from as many seeds as fit into a time. A failure names
- * its seed and tells how it came to it; {@code -Dportolan.seed=N} replays it, {@code
- * -Dportolan.seeds=N} runs 1 to N.
+ * Runs the Raft simulation with as many seeds as fit in a time budget. A failure prints its seed and a trace. {@code -Dportolan.seed=N} replays one seed, and {@code -Dportolan.seeds=N} runs seeds 1 to N.
  */
 class RaftSimulationTest {
     private static final Duration TIME = Duration.ofSeconds(15);
@@ -31,7 +29,7 @@ class RaftSimulationTest {
         Seeds.of(AT_LEAST, TIME)
                 .forEach(seed -> seen.addAll(RaftSimulation.run(seed, Sabotage.NONE)));
         assertThat(seen)
-                .as("nothing is shown by what did not happen")
+                .as("the runs must cover every message type, writes and reads")
                 .contains(Message.class.getPermittedSubclasses())
                 .contains(Fact.Acknowledged.class, Fact.ReadAnswered.class);
     }

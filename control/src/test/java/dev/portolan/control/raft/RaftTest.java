@@ -11,9 +11,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Raft's stories, each told by a small cluster in virtual time; the checks listen. */
+/**
+ * Scenario tests on small clusters in virtual time, with all Raft invariants checked throughout.
+ */
 class RaftTest {
-    /** As long as one election takes at most, and a little. */
+    /**
+ * The longest time an election takes, plus a margin.
+ */
     private static final Duration ELECTION = Duration.ofMillis(2_200);
 
     private static final Duration SOON = Duration.ofMillis(100);
@@ -150,7 +154,9 @@ class RaftTest {
         within(ELECTION, () -> removed.excluded().equals(Optional.of(Reason.REMOVED)));
     }
 
-    /** It was told again and again that it is removed, by another one that did not know better. */
+    /**
+ * Regression test: a peer with a stale membership used to exclude a re-added node repeatedly.
+ */
     @Test
     void aNodeThatIsAddedAgainWaitsForTheLeaderBeforeItAsksAnybodyElse() {
         cluster = SimulatedCluster.of(2);

@@ -2,7 +2,9 @@ package dev.portolan.control.raft;
 
 import java.nio.ByteBuffer;
 
-/** A replicated state so small that it is one number, which tells all that was applied. */
+/**
+ * A minimal state machine whose state is a running hash of all applied entries.
+ */
 final class Replica {
     private long applied;
     private long state;

@@ -1,16 +1,28 @@
 package dev.portolan.control.raft;
 
-/** What a loop around {@link Raft} must not do; the simulation has to notice each. */
+/**
+ * Deliberate bugs in the code that drives {@link Raft}. The simulation must detect each one.
+ */
 enum Sabotage {
     NONE,
-    /** Sends what is to be sent once the log is on disk before it is. */
+    /**
+ * Acknowledges AppendEntries before the log is synced.
+ */
     PROMISES_TOO_EARLY,
-    /** Does not have its ballots on disk when they are recorded. */
+    /**
+ * Loses the last saved term and vote in a crash.
+ */
     FORGETS_BALLOTS,
-    /** Comes back without its disk, but with the disk's name. */
+    /**
+ * Restarts with an empty disk but the old disk ID.
+ */
     HIDES_LOST_DISKS,
-    /** Answers reads before they are confirmed. */
+    /**
+ * Serves reads without confirming leadership.
+ */
     TRUSTS_ITS_LEADERSHIP,
-    /** Answers clients when their commands are in the log. */
+    /**
+ * Acknowledges a client's command as soon as it is appended.
+ */
     ACKNOWLEDGES_TOO_EARLY
 }

@@ -17,7 +17,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Nodes and the network between them, in one thread and virtual time. */
+/**
+ * A deterministic Raft cluster whose nodes and network run on one thread in virtual time.
+ */
 final class SimulatedCluster {
     private static final Timing TIMING = new Timing(Duration.ofSeconds(1), Duration.ofMillis(200));
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -32,7 +34,9 @@ final class SimulatedCluster {
     private long disks;
     private long diskTime = 2_000_000;
 
-    /** Nodes called a, b, c ... that begin a cluster. */
+    /**
+ * Starts the initial members of a new cluster, named a, b, c and so on.
+ */
     SimulatedCluster(long seed, int size, Sabotage sabotage) {
         this.sabotage = sabotage;
         this.random = new Random(seed);
@@ -59,7 +63,9 @@ final class SimulatedCluster {
         return node;
     }
 
-    /** Null where there is none. */
+    /**
+ * Returns the node, or null if there is none with that name.
+ */
     SimulatedNode node(NodeName id) {
         return nodes.get(id);
     }
@@ -72,24 +78,30 @@ final class SimulatedCluster {
         return new Losses(nodes(), this::node);
     }
 
-    /** The newest, if there are several who believe it. */
+    /**
+ * Returns the established leader with the highest term.
+ */
     Optional<SimulatedNode> leader() {
         return nodes.values().stream()
                 .filter(SimulatedNode::isLeading)
                 .max(Comparator.comparingLong(SimulatedNode::term));
     }
 
-    /** Those whom the leader knows. */
+    /**
+ * Returns the nodes in the leader's membership.
+ */
     List<SimulatedNode> members() {
         return leader().map(SimulatedNode::members).orElse(Members.NONE).all().stream()
                 .map(member -> node(member.id()))
                 .toList();
     }
 
-    /** The leader, once all members follow it and have applied what it has. */
+    /**
+ * Runs until all members follow one leader and have applied its whole log, and returns that leader.
+ */
     SimulatedNode settle() {
         if (!runUntil(() -> leader().filter(this::isFollowedByAll).isPresent(), PATIENCE)) {
-            throw new AssertionError("no cluster within " + PATIENCE + ":\n" + this);
+            throw new AssertionError("the cluster did not converge within " + PATIENCE + ":\n" + this);
         }
         return leader().orElseThrow();
     }
@@ -105,12 +117,14 @@ final class SimulatedCluster {
         runUntil(() -> false, time);
     }
 
-    /** Whether the condition came true in time. */
+    /**
+ * Runs until the condition holds. Returns false if the time limit passes first.
+ */
     boolean runUntil(BooleanSupplier condition, Duration atMost) {
         return time.runUntil(condition, atMost.toNanos());
     }
 
-    // for its parts
+    // Accessors for the simulation's components
 
     boolean has(Sabotage kind) {
         return sabotage == kind;
@@ -144,7 +158,9 @@ final class SimulatedCluster {
         return ++disks;
     }
 
-    /** How long it takes to force a log to disk, in nanoseconds. */
+    /**
+ * Returns a random duration for one fsync.
+ */
     long diskTime() {
         return random.nextLong(diskTime);
     }

@@ -4,9 +4,13 @@ import dev.portolan.model.control.NodeName;
 
 import java.util.random.RandomGenerator;
 
-/** What a node remembers when it comes back. */
+/**
+ * The persistent state of a simulated node, which survives its restarts.
+ */
 record SimulatedDisk(long name, MemoryLog log, MemoryBallots ballots) {
-    /** An empty one. */
+    /**
+ * Returns an empty disk that reports its writes to the checker.
+ */
     static SimulatedDisk of(NodeName node, long name, Witness witness) {
         return new SimulatedDisk(
                 name,

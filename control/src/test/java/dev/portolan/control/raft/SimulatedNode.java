@@ -11,11 +11,12 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A node with its disk and its loop around {@link Raft}, as in production but for time, which is
- * virtual: it can stop, crash, and lose its disk.
+ * A simulated node that drives {@link Raft} as the production loop does, but in virtual time. It can pause, crash and lose its disk.
  */
 final class SimulatedNode {
-    /** So often a node may find nothing to do when it is to wake up at once. */
+    /**
+ * More consecutive immediate wakeups without work than this count as a busy loop.
+ */
     private static final int SPINNING = 100;
 
     private final NodeName id;
@@ -34,7 +35,9 @@ final class SimulatedNode {
     private long startedAt;
     private long pausedUntil;
 
-    /** What was to happen in an earlier one does not. */
+    /**
+ * Incremented on each start and crash, which cancels all actions scheduled earlier.
+ */
     private int life;
 
     private int sleeps;
@@ -47,8 +50,9 @@ final class SimulatedNode {
     private long committed;
 
     /**
-     * @param founding what its settings say of the cluster
-     */
+ * Creates a stopped node with an empty disk.
+ * @param founding the membership from the node's settings
+ */
     SimulatedNode(NodeName id, Members founding, SimulatedCluster cluster) {
         this.id = id;
         this.cluster = cluster;
@@ -83,7 +87,6 @@ final class SimulatedNode {
         return disk.ballots().term();
     }
 
-    /** Of its log. */
     long last() {
         return disk.log().last().index();
     }
@@ -92,13 +95,17 @@ final class SimulatedNode {
         return replica.applied();
     }
 
-    /** In force as far as it knows, or knew when it was last up. */
+    /**
+ * Returns the node's latest membership or, while it is down, the last one it had.
+ */
     Members members() {
         raft.ifPresent(running -> members = running.status(clock()).members());
         return members;
     }
 
-    /** Whom it follows, or itself. */
+    /**
+ * Returns the leader known to this node, which may be itself.
+ */
     Optional<SimulatedNode> leader() {
         return raft.flatMap(running -> running.status(clock()).leader()).map(cluster::node);
     }
@@ -107,7 +114,9 @@ final class SimulatedNode {
         return leader().filter(leader -> leader == this).isPresent();
     }
 
-    /** Whether it leads and knows what is committed. */
+    /**
+ * Returns true if this node is the leader and has committed an entry in its term.
+ */
     boolean isLeading() {
         return raft.filter(Raft::isLeading).isPresent();
     }
@@ -116,7 +125,7 @@ final class SimulatedNode {
         return raft.flatMap(Raft::excluded);
     }
 
-    // what happens to it
+    // Lifecycle and faults
 
     void start() {
         life++;
@@ -159,7 +168,9 @@ final class SimulatedNode {
         start();
     }
 
-    /** Comes back with nothing, under the old name and with these settings. */
+    /**
+ * Restarts the node under the same name, with an empty disk and the given initial membership.
+ */
     void loseDisk(Members next) {
         if (isUp()) {
             crash();
@@ -172,12 +183,14 @@ final class SimulatedNode {
         start();
     }
 
-    /** Nothing happens in it for a while; it does not notice. */
+    /**
+ * Freezes the node, like a long GC pause.
+ */
     void pause(long nanos) {
         pausedUntil = time.now() + nanos;
     }
 
-    // what is wanted of it
+    // Inputs
 
     void receive(NodeName from, Message message) {
         Optional<Message> answer =
@@ -223,7 +236,7 @@ final class SimulatedNode {
         }
     }
 
-    // its loop
+    // Event loop
 
     private void wake() {
         if (!isWoken) {
@@ -285,7 +298,7 @@ final class SimulatedNode {
 
     private void sleep(long nanos) {
         if (nanos <= 0 && idle > SPINNING) {
-            throw new IllegalStateException(id + " wakes up for nothing");
+            throw new IllegalStateException(id + " is busy-looping");
         }
         int number = ++sleeps;
         if (nanos < Long.MAX_VALUE / 2) {

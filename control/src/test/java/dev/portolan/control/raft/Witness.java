@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Sees everything that happens in a cluster, and complains at once when a {@link Check} does. */
+/**
+ * The observer of a simulated cluster. It passes each event to every {@link Check} and fails at the first violation.
+ */
 final class Witness {
     private final VirtualTime time;
     private final List<Check> checks = Check.all();
@@ -33,12 +35,16 @@ final class Witness {
         }
     }
 
-    /** The kinds of facts, and of messages that were sent. */
+    /**
+ * Returns the event and message types that have occurred.
+ */
     Set<Class<?>> seen() {
         return seen;
     }
 
-    /** From now on tells what it sees, a line each. */
+    /**
+ * Starts writing one line per event to {@code sink}.
+ */
     void tell(Consumer<String> next) {
         listener = next;
         isHeard = true;

@@ -15,15 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A replica in a process of its own: restores the newest snapshot of a folder, if there is one,
- * applies what follows it in a file of commands, and writes a snapshot at the end.
+ * A replica that runs in its own JVM for {@link ReplicasInOtherProcessesIT}. Loads the newest snapshot in a directory, if any, applies the remaining commands from a file, and writes a final snapshot.
  */
 final class ReplicaProcess {
     private ReplicaProcess() {}
 
     /**
-     * @param arguments the folder of the snapshots, the file of commands
-     */
+ * @param arguments the snapshot directory and the command file
+ */
     public static void main(String[] arguments) throws IOException {
         SnapshotFiles files = SnapshotFiles.in(Path.of(arguments[0]));
         List<byte[]> commands = read(Path.of(arguments[1]));

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** Replicas of one log in processes that differ in whatever a process can differ in. */
+/**
+ * Tests that the state machine is deterministic across JVMs with different time zones, locales, encodings and identity hash codes.
+ */
 class ReplicasInOtherProcessesIT {
     private static final int COMMANDS = 600;
     private static final int HALF = 250;

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 
 import java.util.HexFormat;
 
-/** Two nodes that talk in the bytes of the wire. */
+/**
+ * Tests snapshot downloads between two in-memory disks, using the real wire format.
+ */
 class SnapshotFetchTest {
     private static final LogIndex FIVE = new LogIndex(5);
     private static final byte[] CONTENT = SnapshotFilesTest.bytes(100);
@@ -45,7 +47,7 @@ class SnapshotFetchTest {
 
         assertThatThrownBy(() -> new SnapshotFetch(ours).fetch(FIVE, remote))
                 .isInstanceOf(SnapshotException.class)
-                .hasMessageContaining("node b gives no snapshot")
+                .hasMessageContaining("cannot fetch a snapshot from node b")
                 .hasMessageContaining("is damaged in chunk 2");
         assertThat(here.names()).isEmpty();
     }
@@ -66,7 +68,7 @@ class SnapshotFetchTest {
 
         assertThatThrownBy(() -> new SnapshotFetch(ours).fetch(FIVE, liar))
                 .isInstanceOf(SnapshotException.class)
-                .hasMessageContaining("otherwise than it was promised");
+                .hasMessageContaining("does not match the digest in its manifest");
         assertThat(here.names()).isEmpty();
     }
 
@@ -79,7 +81,7 @@ class SnapshotFetchTest {
 
         assertThatThrownBy(() -> remote.chunk(manifest.index(), 0))
                 .isInstanceOf(SnapshotException.class)
-                .hasMessageContaining("there is no snapshot of entry 5");
+                .hasMessageContaining("there is no snapshot at index 5");
     }
 
     @Test
@@ -91,7 +93,7 @@ class SnapshotFetchTest {
         assertThat(hex(new SnapshotMessages.Failed("no"))).isEqualTo("01066e6f");
         assertThatThrownBy(() -> SnapshotMessages.decode(new byte[] {2, 1}))
                 .isInstanceOf(SnapshotException.class)
-                .hasMessageContaining("format 2, this version knows 1");
+                .hasMessageContaining("format 2, this version reads 1");
         assertThat(SnapshotMessages.decode(server.answer(new byte[] {1})))
                 .isInstanceOf(SnapshotMessages.Failed.class);
     }

@@ -94,7 +94,7 @@ class SnapshotFilesTest {
 
         assertThatThrownBy(() -> files.verify(FIVE))
                 .isInstanceOf(SnapshotException.class)
-                .hasMessageContaining("Remove the node from the control cluster")
+                .hasMessageContaining("remove this node from the control cluster")
                 .hasMessageContaining("empty data directory");
     }
 
@@ -138,10 +138,10 @@ class SnapshotFilesTest {
             SnapshotFiles restarted = new SnapshotFiles(cutDisk.restarted(random), CHUNK);
             Optional<SnapshotManifest> newest = restarted.newest(FIVE);
 
-            assertThat(newest).as("seed %d, cut after step %d", seed, cut).isPresent();
+            assertThat(newest).as("seed %d, power failure after step %d", seed, cut).isPresent();
             for (LogIndex index : restarted.indexes()) {
                 assertThat(restarted.read(index, SnapshotFilesTest::all))
-                        .as("seed %d, cut after step %d", seed, cut)
+                        .as("seed %d, power failure after step %d", seed, cut)
                         .isEqualTo(index.equals(FIVE) ? older : newer);
             }
             write(restarted, NINE, newer);
@@ -160,7 +160,7 @@ class SnapshotFilesTest {
                                 }))
                 .isInstanceOf(SnapshotException.class)
                 .hasMessageContaining("no space left on device")
-                .hasMessageContaining("more room");
+                .hasMessageContaining("free up space");
         assertThat(disk.names()).isEmpty();
         assertThat(files.indexes()).isEmpty();
     }

@@ -14,7 +14,9 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;
 
-/** A stream is read as an array is, wherever its buffer ends. */
+/**
+ * Tests that streams and arrays decode alike, including values that cross the buffer boundary.
+ */
 class BinaryReaderTest {
     private static final List<Integer> LENGTHS =
             List.of(0, 1, 70_000, 65_535, 3, 65_536, 200_000, 9);
@@ -43,7 +45,7 @@ class BinaryReaderTest {
                     .isInstanceOf(FormatException.class);
             assertThatThrownBy(() -> read(new BinaryReader(new ByteArrayInputStream(cut))))
                     .isInstanceOf(FormatException.class)
-                    .hasMessage("ends at byte " + length + ", too early");
+                    .hasMessage("unexpected end of data at byte " + length);
         }
     }
 
@@ -53,8 +55,8 @@ class BinaryReaderTest {
         BinaryReader stream = new BinaryReader(new ByteArrayInputStream(new byte[2]));
 
         assertThat(array.tag()).isEqualTo(stream.tag());
-        assertThatThrownBy(array::end).hasMessage("goes on after byte 1, where it is over");
-        assertThatThrownBy(stream::end).hasMessage("goes on after byte 1, where it is over");
+        assertThatThrownBy(array::end).hasMessage("unexpected trailing data after byte 1");
+        assertThatThrownBy(stream::end).hasMessage("unexpected trailing data after byte 1");
     }
 
     @Test

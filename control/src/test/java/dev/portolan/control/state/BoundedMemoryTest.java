@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 final class BoundedMemoryTest {
-    /** Takes a million bytes as JSON, six times its weight. */
+    /**
+ * A document whose escaped JSON takes a million bytes, six times the estimate of {@link Document#weight}.
+ */
     private static final Document ESCAPED =
             Document.packed(
                     Document.empty()

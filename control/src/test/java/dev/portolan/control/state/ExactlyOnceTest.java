@@ -22,7 +22,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** A request takes effect once, or is refused where it is not known whether it has. */
+/**
+ * Tests that a request is applied at most once, and is refused when the state machine can no longer tell whether it was applied.
+ */
 class ExactlyOnceTest {
     private static final int STEPS = 300;
     private static final ResourceKey KEY =
@@ -63,7 +65,7 @@ class ExactlyOnceTest {
                     Request request = write(client, sequences.merge(client, 1L, Long::sum));
                     sent.add(request);
                     boolean known = state.knowsClient(client);
-                    // What is not applied now may come at any later time.
+                    // A request skipped here may arrive later as a retry.
                     if (random.nextInt(4) > 0) {
                         Result result = apply(request);
                         assertThat(result instanceof Result.Forgotten).isEqualTo(!known);
@@ -75,7 +77,7 @@ class ExactlyOnceTest {
         assertThat(effects.values()).allMatch(times -> times == 1);
         first.forEach((id, result) ->
                 assertThat(effects.containsKey(id.toString()))
-                        .as("%s ended as %s", id, result)
+                        .as("%s had result %s", id, result)
                         .isEqualTo(result instanceof Result.Wrote));
     }
 

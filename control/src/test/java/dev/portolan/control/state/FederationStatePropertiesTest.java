@@ -27,8 +27,7 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Random commands on replicas that lag, restart from snapshots and get requests twice; the seed is
- * the test's argument.
+ * Property tests with seeded random commands, on replicas that lag, restore snapshots and receive duplicate requests.
  */
 class FederationStatePropertiesTest {
     private static final int HISTORY = 40;

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.Optional;
 
-/** Cluster {@code fra} has 10 cores, 2 of them used by others; a replica asks for one core. */
+/**
+ * Tests the validation of plans at commit. Cluster {@code fra} has 10 cores, 2 of them used by foreign pods. Each replica requests one core.
+ */
 class PlanCheckTest {
     private FederationState state = FederationState.empty(Limits.INITIAL.withHistoryChanges(1000));
 

@@ -29,7 +29,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** Plans against quotas, on clusters with room for everything; a replica asks for one core. */
+/**
+ * Tests quota enforcement at commit, on clusters with ample capacity. Each replica requests one core.
+ */
 class QuotasTest {
     private static final List<String> CLUSTERS = List.of("fra", "nyc", "sin");
     private static final int SCHEDULERS = 6;
@@ -180,9 +182,8 @@ class QuotasTest {
     }
 
     /**
-     * Several schedulers decide on states that are out of date, as much as the quota left then;
-     * quotas rise and fall, placements come and go.
-     */
+ * Several schedulers plan on stale states while quotas change and Placements are created and deleted.
+ */
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
     void manySchedulersNeverReserveMoreThanTheQuotas(long seed) {
@@ -230,10 +231,12 @@ class QuotasTest {
                     .map(sums -> (int) sums.inAll().pods())
                     .isEqualTo(Optional.of(after.get("all")).filter(sum -> sum > 0));
         }
-        assertThat(committed).as("seed %d: plans in force", seed).isPositive();
+        assertThat(committed).as("seed %d: committed plans", seed).isPositive();
     }
 
-    /** Any plan: that it does not fit is for the state machine to find. */
+    /**
+ * Returns a plan that ignores quotas; the state machine must refuse it if it does not fit.
+ */
     private static Command.CommitPlan decide(FederationState seen, Random random) {
         StringBuilder clusters = new StringBuilder();
         for (String cluster : CLUSTERS) {
@@ -247,7 +250,9 @@ class QuotasTest {
         return plan(seen, "w" + random.nextInt(5), clusters.toString());
     }
 
-    /** Counted anew from what is stored: in all, and by cluster. */
+    /**
+ * Recounts the replicas in the stored Placements, per cluster and in total (key "all").
+ */
     private Map<String, Integer> reserved() {
         Map<String, Integer> reserved = new TreeMap<>(Map.of("all", 0));
         for (StoredObject object : state.list(ResourceType.PLACEMENTS, StateFixtures.SHOP)) {

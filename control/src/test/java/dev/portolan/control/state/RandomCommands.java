@@ -20,14 +20,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Commands of every kind on a few objects, clusters, groups and leases. */
+/**
+ * Generates random transactions, plans, and lease and epoch commands over a small set of keys.
+ */
 public final class RandomCommands {
     public static final List<String> CLUSTERS = List.of("fra", "nyc", "sin");
     public static final int CORES = 12;
 
     private RandomCommands() {}
 
-    /** Looks at the state only to make commands that often succeed. */
+    /**
+ * Returns a random command. Reads the state only to choose preconditions that often hold.
+ */
     public static Command next(FederationState state, Random random) {
         return switch (random.nextInt(10)) {
             case 0 -> new Command.Transact(List.of(member(state, random)));

@@ -100,7 +100,7 @@ class RestoredTest {
         assertThat(Restored.from(copy, Duration.ofDays(1)).revision().value())
                 .isEqualTo(last + 145L * (1 << 20));
         assertThat(Restored.from(copy, Duration.ofDays(1000)).revision().value())
-                .as("less than half of what a DNS serial can hold")
+                .as("less than half the range of a DNS serial")
                 .isEqualTo(last + (1L << 30));
     }
 
@@ -191,7 +191,9 @@ class RestoredTest {
         assertThat(Restored.from(copy, Duration.ofDays(1)).lease(lease.name())).hasValue(lease);
     }
 
-    /** The name that the next client gets. */
+    /**
+ * Opens a session and returns the result as text, which includes the session name.
+ */
     private static String opened(FederationState state) {
         FederationState able =
                 state.apply(new Command.ReportLevel("node-1", FeatureLevel.NEWEST))

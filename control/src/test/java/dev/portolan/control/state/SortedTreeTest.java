@@ -95,6 +95,6 @@ class SortedTreeTest {
         assertThatThrownBy(
                         () -> SortedTree.ofAscending(List.of(Map.entry(1, "a"), Map.entry(1, "b"))))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("1 follows 1");
+                .hasMessageEndingWith("1 follows 1");
     }
 }

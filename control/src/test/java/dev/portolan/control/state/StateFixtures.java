@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /**
- * Clusters and placements in short: {@code "fra=2,nyc=1"} is two replicas on fra and one on nyc.
+ * Builds MemberClusters, Placements and commits for tests. The shorthand {@code "fra=2,nyc=1"} means two replicas on fra and one on nyc.
  */
 final class StateFixtures {
     static final Namespace SHOP = Namespace.of("shop");

@@ -30,8 +30,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Holds the stored formats against golden files. A file of a format that was released is never
- * changed; a new format gets files of its own beside the old ones.
+ * Compares the command and snapshot formats with golden files. Never change the file of a released format; add new files for a new format.
  */
 class StoredFormatsTest {
     @Test
@@ -199,7 +198,9 @@ class StoredFormatsTest {
                 request(17, new Command.Configure(new Limits(100, 1 << 20, 12, 3))));
     }
 
-    /** The last request asks for two pods where one is admitted. */
+    /**
+ * Returns a state whose last request planned two pods under a quota of one.
+ */
     private static FederationState withRefusalByQuota() {
         List<Request> requests = new ArrayList<>(requests());
         requests.addAll(laterRequests());

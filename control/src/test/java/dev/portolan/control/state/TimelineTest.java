@@ -16,7 +16,9 @@ import java.util.TreeMap;
 class TimelineTest {
     private static final int STEPS = 400;
 
-    /** Numbers come early, late, twice as far or not at all, as those of requests do. */
+    /**
+ * Sequence numbers arrive out of order and with gaps, like those of concurrent requests.
+ */
     @ParameterizedTest
     @MethodSource("dev.portolan.model.simulation.Seeds#all")
     void behavesAsAMapAndLeavesOldVersionsAlone(long seed) {
@@ -63,6 +65,6 @@ class TimelineTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> timeline.after(3).with(2, "c"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("number 2 has had its value");
+                .hasMessage("sequence number 2 is in use or was dropped");
     }
 }

@@ -85,7 +85,9 @@ class LocalCopyTest {
         at.advance(state -> state.apply(command));
     }
 
-    /** Waits in its first call until it may go on. */
+    /**
+ * A listener that blocks in its first callback until it is resumed.
+ */
     private static final class SlowListener implements WatchListener {
         private final CountDownLatch called = new CountDownLatch(1);
         private final CountDownLatch goOn = new CountDownLatch(1);

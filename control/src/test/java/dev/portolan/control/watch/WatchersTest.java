@@ -27,7 +27,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Very many watchers of one copy. */
+/**
+ * Tests event delivery to many watchers, slow watchers, and the limits of the history.
+ */
 @Timeout(300)
 class WatchersTest {
     private static final int WATCHERS = 5_000;
@@ -102,7 +104,7 @@ class WatchersTest {
         StoreException end = slow.closed.get(60, TimeUnit.SECONDS);
         assertThat(end.reason()).isEqualTo(Reason.EXPIRED);
         assertThat(end)
-                .hasMessageContaining("has fallen behind to before revision")
+                .hasMessageContaining("has fallen behind the history")
                 .hasMessageContaining("list, and watch again");
         assertThat(slow.events).hasSize(1);
         assertThat(quick.closed).isNotDone();
@@ -186,7 +188,9 @@ class WatchersTest {
             assertThat(called.await(60, TimeUnit.SECONDS)).isTrue();
         }
 
-        /** Waits for so many more changes. */
+        /**
+ * Waits for {@code count} more events.
+ */
         void await(int more) throws InterruptedException {
             assertThat(seen.tryAcquire(more, 120, TimeUnit.SECONDS)).isTrue();
         }

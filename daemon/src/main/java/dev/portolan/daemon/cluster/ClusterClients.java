@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Makes clients of the ways into a cluster that a Corefile knows. */
+/**
+ * A factory of fabric8 clients for the connection methods of the {@code kubernetes} DNS plugin: in-cluster, endpoint or kubeconfig.
+ */
 final class ClusterClients {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
@@ -30,11 +32,12 @@ final class ClusterClients {
     private final MeterRegistry registry;
 
     /**
-     * @param vertx shared; stays the caller's
-     * @param environment variables of the process: inside of a cluster they name its API
-     * @param account the folder that a pod's service account is mounted at
-     * @param registry gets the metrics of requests
-     */
+ * Creates a factory.
+ * @param vertx a shared instance, which the caller closes
+ * @param environment the environment variables, which locate the API server inside a pod
+ * @param account the mount point of the pod's service account
+ * @param registry receives the request metrics
+ */
     ClusterClients(
             Supplier<Vertx> vertx,
             Map<String, String> environment,
@@ -47,10 +50,9 @@ final class ClusterClients {
     }
 
     /**
-     * Opens nothing yet; the caller closes it.
-     *
-     * @throws IllegalArgumentException saying what is missing for this access
-     */
+ * Creates a client without connecting. The caller closes it.
+ * @throws IllegalArgumentException if the service account or the kubeconfig is missing
+ */
     KubernetesClient open(ClusterAccess access) {
         KubernetesClientSettings settings =
                 switch (access) {
@@ -68,8 +70,7 @@ final class ClusterClients {
         Path token = account.resolve("token");
         if (host.isEmpty() || port.isEmpty() || !Files.isReadable(token)) {
             throw new IllegalArgumentException(
-                    "this is no pod with a service account: name the cluster by endpoint or"
-                            + " kubeconfig");
+                    "not running in a pod with a service account; set endpoint or kubeconfig in the kubernetes plugin");
         }
         String literal = host.contains(":") ? "[" + host + "]" : host;
         return new ConfigBuilder()
@@ -77,7 +78,7 @@ final class ClusterClients {
                 .withMasterUrl("https://" + literal + ":" + port)
                 .withCaCertFile(account.resolve("ca.crt").toString())
                 .withOauthTokenProvider(
-                        () -> read(token)) // the kubelet writes a new one every hour
+                        () -> read(token)) // the kubelet rotates it hourly
                 .build();
     }
 

@@ -30,8 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One cluster, with an informer for each kind. These keep no more of the objects than their
- * versions: what is needed of them the listener has.
+ * The informers that feed one cluster's objects to the {@code kubernetes} DNS plugin, one for each kind. Their caches hold only keys and resource versions, because the listener stores the fields that it needs.
  */
 final class FollowedCluster implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FollowedCluster.class);
@@ -62,7 +61,9 @@ final class FollowedCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** One list after the other where the limits say so; watches take no more requests. */
+    /**
+ * Starts the informers within the rate and concurrency limits. Only the initial lists are throttled; an open watch sends no further requests.
+ */
     private void startAll(List<Kind> kinds, Limits limits) {
         var free = new Semaphore(limits.inFlight() == 0 ? kinds.size() : limits.inFlight());
         try {
@@ -108,7 +109,9 @@ final class FollowedCluster implements AutoCloseable {
         return informer;
     }
 
-    /** A cluster without a kind that it need not have has none of its objects. */
+    /**
+ * Logs a failed list or watch. An optional kind that the cluster does not serve counts as synced and empty.
+ */
     private void failed(Kind kind, Throwable failure) {
         boolean isAbsent =
                 failure instanceof KubernetesClientException e && e.getCode() == NOT_FOUND;
@@ -144,7 +147,9 @@ final class FollowedCluster implements AutoCloseable {
             this.kind = kind;
         }
 
-        /** Comes after everything that was in the list. */
+        /**
+ * Marks the kind as synced. The informer calls this after it has delivered every listed object.
+ */
         @Override
         public void onList(String version, boolean remainedEmpty) {
             read(kind);
@@ -171,7 +176,7 @@ final class FollowedCluster implements AutoCloseable {
         }
 
         private void tell(GenericKubernetesResource object) {
-            object.getMetadata().setManagedFields(null); // most of the bytes, and nobody reads them
+            object.getMetadata().setManagedFields(null); // large, and unused by DNS
             listener.present(
                     kind.type(),
                     Document.parse(client.getKubernetesSerialization().asJson(object)));

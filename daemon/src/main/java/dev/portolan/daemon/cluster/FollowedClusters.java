@@ -13,7 +13,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/** Brings the objects of clusters to the name server. Safe for use by many threads. */
+/**
+ * A {@link KubernetesSource} that watches clusters for the DNS server with fabric8 informers. Thread-safe.
+ */
 public final class FollowedClusters implements KubernetesSource {
     private static final Logger log = LoggerFactory.getLogger(FollowedClusters.class);
     private static final Path SERVICE_ACCOUNT =
@@ -22,9 +24,10 @@ public final class FollowedClusters implements KubernetesSource {
     private final ClusterClients clients;
 
     /**
-     * @param vertx shared; stays the caller's; asked for when there is a cluster to follow
-     * @param registry gets the metrics of requests to clusters
-     */
+ * Creates a source.
+ * @param vertx supplies a shared instance, which the caller closes; called only when a cluster is watched
+ * @param registry receives the request metrics
+ */
     public FollowedClusters(Supplier<Vertx> vertx, MeterRegistry registry) {
         this(new ClusterClients(vertx, System.getenv(), SERVICE_ACCOUNT, registry));
     }
@@ -33,7 +36,9 @@ public final class FollowedClusters implements KubernetesSource {
         this.clients = clients;
     }
 
-    /** Where the access cannot be used at all, that is logged and nothing ever comes. */
+    /**
+ * Starts watching a cluster. If its connection settings are unusable, logs an error and never calls the listener.
+ */
     @Override
     public AutoCloseable follow(Wanted wanted, Listener listener) {
         KubernetesClient client;

@@ -16,14 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts and times the requests of one client to a cluster's API, under the names that CoreDNS has
- * for them. A watch takes until its answer begins.
+ * A fabric8 interceptor that counts and times requests to a Kubernetes API server, under CoreDNS's metric names. A watch is timed until its response starts.
  */
 final class RequestMetrics implements Interceptor {
-    /** What the client calls it. */
+    /**
+ * The name under which this interceptor is registered.
+ */
     static final String NAME = "metrics";
 
-    /** In place of a code where there was no answer. */
+    /**
+ * The value of the {@code code} label for a request that got no response.
+ */
     private static final String ERROR = "<error>";
 
     private final MeterRegistry registry;
@@ -33,7 +36,9 @@ final class RequestMetrics implements Interceptor {
         this.registry = registry;
     }
 
-    /** Is called right before a request is sent, and the first to see it as it is sent. */
+    /**
+ * Records the start time. This is the first hook that sees the final request, just before it is sent.
+ */
     @Override
     public AsyncBody.Consumer<List<ByteBuffer>> consumer(
             AsyncBody.Consumer<List<ByteBuffer>> consumer, HttpRequest request) {

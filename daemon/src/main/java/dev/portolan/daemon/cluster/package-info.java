@@ -1,6 +1,5 @@
 /**
- * The Kubernetes clusters that the name server's plugin {@code kubernetes} has names of, by
- * fabric8's informers.
+ * The data source of the {@code kubernetes} DNS plugin: fabric8 informers on a Kubernetes cluster.
  */
 @NullMarked
 package dev.portolan.daemon.cluster;

@@ -41,8 +41,7 @@ import java.util.function.BooleanSupplier;
 @Command(
         name = "agent",
         description =
-                "Runs a member's agent: heartbeat, latency probes and, in pull mode, the tunnel."
-                        + " `portolan join` installs it.")
+                "Runs a member cluster's agent: heartbeat, latency probes and, in pull mode, the tunnel. `portolan join` installs it.")
 public final class AgentCommand implements Callable<Integer> {
     private static final Duration TIMEOUT = AgentPace.DEFAULTS.requestTimeout();
     private static final int PROBE_IDLE_SECONDS = 30;
@@ -70,7 +69,7 @@ public final class AgentCommand implements Callable<Integer> {
     @Option(
             names = "--control",
             paramLabel = "URL",
-            description = "The API of a control node; repeat it for each. Turns on pull mode.")
+            description = "The API URL of a control node; repeat it for each node. Enables pull mode.")
     private List<URI> controlNodes = new ArrayList<>();
 
     @Option(
@@ -84,7 +83,7 @@ public final class AgentCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, ExecutionException {
         if (System.getenv("KUBERNETES_SERVICE_HOST") == null) {
             throw new ClientException(
-                    "the agent runs in a pod of its member; install it with `portolan join`");
+                    "the agent must run in a pod of a member cluster; install it with `portolan join`");
         }
         try (var lifecycle = new Lifecycle()) {
             run(lifecycle, Config.autoConfigure(null));
@@ -144,7 +143,9 @@ public final class AgentCommand implements Callable<Integer> {
                 Files.readString(Path.of(inCluster.getCaCertFile())));
     }
 
-    /** Answers even while the API server is down: that shows the peers that pods still run here. */
+    /**
+ * Starts the HTTP server for probes. It responds even while the API server is down, which shows other members that pods still run here.
+ */
     private void answerProbes(Vertx vertx, BooleanSupplier ready)
             throws IOException, InterruptedException {
         var options =

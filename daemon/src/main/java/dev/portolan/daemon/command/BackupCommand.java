@@ -27,10 +27,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** {@code portolan backup}: copies of everything that the control cluster remembers. */
+/**
+ * {@code portolan backup}: creates, verifies and restores backups of the control cluster's state.
+ */
 @Command(
         name = "backup",
-        description = "Makes, checks and restores backups of the control cluster.",
+        description = "Creates, verifies and restores backups of the control cluster.",
         subcommands = {
             BackupCommand.Create.class,
             BackupCommand.Verify.class,
@@ -42,16 +44,17 @@ public final class BackupCommand {
     @Option(
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
-            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+            paramLabel = "text|json", description = "The output format (default: text).")
     private Output output = Output.TEXT;
 
-    /** How a backup is described. */
     enum Output {
         TEXT,
         JSON
     }
 
-    /** Prints one of the two, as was asked. */
+    /**
+ * Prints the text or the JSON, depending on {@code --output}.
+ */
     void say(String text, JsonNode json) {
         spec.commandLine()
                 .getOut()
@@ -67,13 +70,12 @@ public final class BackupCommand {
     @Command(
             name = "create",
             description =
-                    "Copies the state of the running cluster into a file; writes go on. With"
-                            + " --data-dir, what a node has left that does not run.")
+                    "Saves the state of the running control cluster to a file, without blocking writes. With --data-dir, reads a stopped node's files instead.")
     static final class Create implements Callable<Integer> {
         @ParentCommand private BackupCommand backup;
         @Spec private CommandSpec spec;
 
-        @Parameters(paramLabel = "FILE", description = "A file that does not exist yet.")
+        @Parameters(paramLabel = "FILE", description = "The backup file to create. It must not exist.")
         private Path file;
 
         @Mixin private ServerOptions server;
@@ -81,7 +83,7 @@ public final class BackupCommand {
         @Option(
                 names = "--data-dir",
                 paramLabel = "DIR",
-                description = "The data directory of a stopped node, when no majority is left.")
+                description = "The data directory of a stopped node. Use this if the cluster has lost its quorum.")
         private Optional<Path> dataDir = Optional.empty();
 
         @Override
@@ -109,7 +111,7 @@ public final class BackupCommand {
                 client.write(target, progress);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new ClientException("interrupted; there is no backup");
+                throw new ClientException("interrupted; no backup was written");
             }
         }
     }
@@ -117,11 +119,11 @@ public final class BackupCommand {
     /** {@code portolan backup verify FILE}. */
     @Command(
             name = "verify",
-            description = "Reads a whole backup, and says what is in it or what is wrong with it.")
+            description = "Checks the integrity of a backup and summarises its contents.")
     static final class Verify implements Callable<Integer> {
         @ParentCommand private BackupCommand backup;
 
-        @Parameters(paramLabel = "FILE", description = "The backup.")
+        @Parameters(paramLabel = "FILE", description = "The backup file.")
         private Path file;
 
         @Override

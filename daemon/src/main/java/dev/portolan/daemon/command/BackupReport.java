@@ -12,14 +12,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What a backup is, for people and for programs. Pure. */
+/**
+ * The text and JSON output of {@code portolan backup create} and {@code verify}.
+ */
 final class BackupReport {
     private static final double KILO = 1e3;
     private static final double MEGA = 1e6;
 
     private BackupReport() {}
 
-    /** One that was just made. */
+    /**
+ * Describes a newly created backup.
+ */
     static String text(Path file, long bytes, BackupLabel label) {
         return "%s: %d objects at revision %s, %s%n"
                         .formatted(file, label.objects(), label.revision(), size(bytes))
@@ -27,20 +31,19 @@ final class BackupReport {
                 + doubts(label);
     }
 
-    /** One that was read as a whole. */
+    /**
+ * Describes a verified backup, with the number of objects of each type.
+ */
     static String text(Path file, long bytes, Backup backup) {
         List<List<String>> types = new ArrayList<>();
         backup.objectsByType()
                 .forEach((type, count) -> types.add(List.of(type, Integer.toString(count))));
-        return text(file, bytes, backup.label())
-                + (types.isEmpty() ? "" : "\n" + ExplainReport.table(types))
-                + "\nIt is whole, and this version can restore it.\n";
+        return text(file, bytes, backup.label()) + (types.isEmpty() ? "" : "\n" + ExplainReport.table(types)) + "\nThe backup is intact, and this version can restore it.\n";
     }
 
     /**
-     * {@code {"file": "…", "bytes": 1, "cluster": "portolan", "taken": "2026-…Z", "complete": true,
-     * "revision": 5, "index": 9, "confirmed": 9, "objects": 3}}.
-     */
+ * Returns JSON of the form {@code {"file": "…", "bytes": 1, "cluster": "portolan", "taken": "2026-…Z", "complete": true, "revision": 5, "index": 9, "confirmed": 9, "objects": 3}}.
+ */
     static ObjectNode json(Path file, long bytes, BackupLabel label) {
         return Json.mapper()
                 .createObjectNode()
@@ -55,7 +58,9 @@ final class BackupReport {
                 .put("objects", label.objects());
     }
 
-    /** As above, with {@code "objectsByType": {"configmaps": 2}}. */
+    /**
+ * Returns the JSON for a verified backup, which adds {@code "objectsByType": {"configmaps": 2}}.
+ */
     static ObjectNode json(Path file, long bytes, Backup backup) {
         ObjectNode root = json(file, bytes, backup.label());
         ObjectNode types = root.putObject("objectsByType");
@@ -78,15 +83,17 @@ final class BackupReport {
                 List.of("log", "up to entry " + label.index().value()));
     }
 
-    /** What nobody can know of a backup that was made of one node's files. */
+    /**
+ * Returns the data loss warning for a backup read from one stopped node; empty for a complete backup.
+ */
     private static String doubts(BackupLabel label) {
         return label.complete()
                 ? ""
                 : """
-
-                Made of one node's files. If there were others, what they had behind entry %d is lost,
-                and the last %d entries in it may never have been acknowledged to anybody.
-                """
+                  
+                  This backup comes from one node's files. Any entries that other nodes had after entry %d
+                  are missing, and its last %d entries may never have been acknowledged to a client.
+                  """
                         .formatted(label.index().value(), label.unconfirmed());
     }
 }

@@ -17,29 +17,30 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-/** {@code portolan config}: looks at settings without starting anything. */
+/**
+ * {@code portolan config}: validates settings without starting a node.
+ */
 @Command(
         name = "config",
-        description = "Works with the daemon's settings.",
+        description = "Validates a control node's settings.",
         subcommands = ConfigCommand.Check.class)
 public final class ConfigCommand {
     /**
-     * {@code portolan config check FILE}: exit code 0 where the daemon would start with it, 1 with
-     * every problem.
-     */
+ * {@code portolan config check FILE}: exits with 0 if the settings are valid; otherwise prints every error and exits with 1.
+ */
     @Command(
             name = "check",
-            description = "Checks a settings file; prints every problem with its line.")
+            description = "Validates a settings file and prints every error with its line number.")
     static final class Check implements Callable<Integer> {
         @Spec private CommandSpec spec;
 
-        @Parameters(paramLabel = "FILE", description = "The settings, YAML.")
+        @Parameters(paramLabel = "FILE", description = "The YAML settings file.")
         private Path file;
 
         @Option(
                 names = "--set",
                 paramLabel = "KEY=VALUE",
-                description = "Overrides a setting, as --set api.listen=0.0.0.0:9443.")
+                description = "Overrides a setting, for example --set api.listen=0.0.0.0:9443.")
         private Map<String, String> flags = Map.of();
 
         @Override

@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 
-/** {@code portolan daemon}: one node of a control cluster, until it is told to end. */
+/**
+ * {@code portolan daemon}: runs one control node until the process is terminated.
+ */
 @Command(name = "daemon", description = "Runs one node of the control cluster (portoland).")
 public final class DaemonCommand implements Callable<Integer> {
     @Mixin private SettingsOptions settings;
@@ -29,8 +31,7 @@ public final class DaemonCommand implements Callable<Integer> {
     @Option(
             names = "--join",
             description =
-                    "With an empty disk, waits until a running cluster adds this node; the same as"
-                            + " --set control.join=true.")
+                    "If this node has no data, waits to be added to a running control cluster. Same as --set control.join=true.")
     private boolean join;
 
     private volatile String writtenToken = "";
@@ -80,7 +81,9 @@ public final class DaemonCommand implements Callable<Integer> {
         return config;
     }
 
-    /** Writes the file only for a new token, so that the user's edits stay. */
+    /**
+ * Writes {@code admin.kubeconfig} at startup and when the token changes. Other reloads leave the user's edits in place.
+ */
     private void writeKubeconfig(PortolanConfig config, PortolanNode node, String token) {
         if (token.equals(writtenToken)) {
             return;

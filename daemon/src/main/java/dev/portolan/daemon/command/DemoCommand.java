@@ -12,27 +12,29 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 
-/** {@code portolan demo}: a whole federation on this machine, to try things on. */
+/**
+ * {@code portolan demo}: runs a complete simulated federation in one process.
+ */
 @Command(
         name = "demo",
         description =
-                "Starts a federation of simulated clusters in this process, with a shop on it.")
+                "Runs a federation of simulated clusters in this process, and deploys a sample shop to it.")
 public final class DemoCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     @Option(
-            names = "--nodes",
-            description = "Nodes of the control cluster: 1 or 3 (default: ${DEFAULT-VALUE}).")
+            names = "--nodes", paramLabel = "N",
+            description = "The number of control nodes, 1 or 3 (default: ${DEFAULT-VALUE}).")
     private int nodes = 1;
 
     @Option(
             names = "--story",
-            description = "Plays an outage, checks every step, and ends; exit code 0 if all held.")
+            description = "Runs a scripted outage, checks each step, and exits. Exits with 1 if a check fails.")
     private boolean story;
 
     @Option(
-            names = "--manifests",
-            description = "The folder that is applied (default: ${DEFAULT-VALUE}).")
+            names = "--manifests", paramLabel = "DIR",
+            description = "The directory of manifests to apply (default: ${DEFAULT-VALUE}).")
     private Path manifests = Path.of("deploy", "demo");
 
     @Override

@@ -40,70 +40,65 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * {@code portolan dns}: a resolver alone, to run beside a member. It follows the control cluster
- * and answers from its own copy; what it had last is on disk, and enough to start with.
+ * {@code portolan dns}: a standalone DNS resolver to run near a member cluster. It replicates the service catalog from the control cluster and answers from its local copy. The copy is saved to disk, so the resolver can restart while the control cluster is down.
  */
 @Command(
         name = "dns",
         description =
-                "Runs a resolver that follows the control cluster, and answers whether or not it is"
-                        + " there.")
+                "Runs a standalone DNS resolver. It syncs from the control cluster, and keeps answering while that is unreachable.")
 public final class DnsCommand implements Callable<Integer> {
-    /** How often a changed Corefile is looked at for names of the federation. */
+    /**
+ * The interval between checks whether a reloaded Corefile needs the control cluster.
+ */
     private static final Duration LOOK = Duration.ofSeconds(5);
 
     @Spec private CommandSpec spec;
     @Mixin private ServerOptions server;
 
-    @Option(names = "--corefile", paramLabel = "FILE", description = "What to serve.")
+    @Option(names = "--corefile", paramLabel = "FILE", description = "The Corefile to serve (default: ${DEFAULT-VALUE}).")
     private Path corefile = Path.of("Corefile");
 
     @Option(
             names = "--state",
             paramLabel = "FILE",
-            description = "Where the last state is kept (default: ${DEFAULT-VALUE}).")
+            description = "The file that caches the service catalog across restarts (default: ${DEFAULT-VALUE}).")
     private Path state = Path.of("/var/lib/portolan/dns.state");
 
     @Option(
             names = "--near",
             paramLabel = "MEMBER",
-            description = "The member that it runs beside: orders answers for clients in none.")
+            description = "The member cluster nearest to this resolver. Answers for clients outside all members are ordered by latency from it.")
     private String near = "";
 
     @Option(
             names = "--cookies",
-            description = "Gives DNS cookies to clients that know them, and checks them.")
+            description = "Issues and validates DNS cookies (RFC 7873).")
     private boolean cookies;
 
     @Option(
             names = "--cookie-secret",
             paramLabel = "FILE",
             description =
-                    "32 hexadecimal digits, the same on all resolvers behind one address (default:"
-                            + " a secret of its own).")
+                    "A file with 32 hexadecimal digits. Use the same on all resolvers that share an address (default: a generated secret).")
     private Optional<Path> cookieSecret = Optional.empty();
 
     @Option(
             names = "--replies-per-second",
             paramLabel = "N",
             description =
-                    "How many replies over UDP one client network without a cookie gets; 0 for no"
-                            + " limit (default: ${DEFAULT-VALUE}).")
+                    "The rate limit of UDP responses per client network, for clients without a valid cookie; 0 disables it (default: ${DEFAULT-VALUE}).")
     private int repliesPerSecond;
 
     @Option(
             names = "--slow-start",
             paramLabel = "SECONDS",
             description =
-                    "Until a member that has just come back, or just begun to serve, is in all the"
-                            + " answers that it should be in; 0 for at once (default:"
-                            + " ${DEFAULT-VALUE}).")
+                    "The time over which a new or recovered member ramps up to its full share of answers; 0 disables the ramp (default: ${DEFAULT-VALUE}).")
     private long slowStart = SlowStart.DEFAULT.length().toSeconds();
 
     /**
-     * Questions are answered as soon as there are sockets; the way to the control cluster is made
-     * ready after that, and only where the Corefile has names of the federation.
-     */
+ * Serves queries as soon as the sockets are bound. The client of the control cluster is created afterwards, and only if the Corefile serves federated zones.
+ */
     @Override
     public Integer call() throws Exception {
         Lifecycle lifecycle = new Lifecycle();
@@ -126,9 +121,8 @@ public final class DnsCommand implements Callable<Integer> {
     }
 
     /**
-     * A changed Corefile may have names of the federation. Where nobody can be followed then, that
-     * is said once, and tried again.
-     */
+ * Creates the client once a reloaded Corefile serves federated zones. A failure is printed once and retried.
+ */
     private void followWhenWanted(
             DnsServer dns, CompletableFuture<GrpcCaller> caller, CountDownLatch ended)
             throws InterruptedException {
@@ -178,8 +172,8 @@ public final class DnsCommand implements Callable<Integer> {
 
     @Command(
             name = "check",
-            description = "Says what a Corefile would serve, or everything that is wrong with it.")
-    int check(@Parameters(paramLabel = "COREFILE") Path file) throws IOException {
+            description = "Validates a Corefile, and prints its zones and plugins or all its errors.")
+    int check(@Parameters(paramLabel = "COREFILE", description = "The Corefile to validate.") Path file) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         List<Problem> problems;
         Optional<Corefile> read = Optional.empty();

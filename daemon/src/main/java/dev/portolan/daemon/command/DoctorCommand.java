@@ -22,12 +22,13 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Gatherers;
 
-/** {@code portolan doctor [NAME]}: checks members, and says how to fix each finding. */
+/**
+ * {@code portolan doctor [NAME]}: diagnoses member clusters and suggests a fix for each problem.
+ */
 @Command(
         name = "doctor",
         description =
-                "Checks RBAC, CRDs, clocks, DNS from a pod and reachability between members. Exits"
-                        + " with 1 if a check fails.")
+                "Diagnoses member clusters: RBAC, CRDs, clock skew, DNS from a pod, and reachability between members. Exits with 1 if a check fails.")
 public final class DoctorCommand implements Callable<Integer> {
     private static final int CONCURRENT_MEMBERS = 8;
 

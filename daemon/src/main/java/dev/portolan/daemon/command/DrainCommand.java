@@ -15,29 +15,29 @@ import picocli.CommandLine.Spec;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 
-/** {@code portolan drain aws-frankfurt}: has all work leave a cluster, and waits until it has. */
+/**
+ * {@code portolan drain CLUSTER}: moves all workloads off a member cluster and waits until it is empty.
+ */
 @Command(
         name = "drain",
         description =
-                "Has all work leave a cluster and keeps new work away, as before maintenance; waits"
-                        + " until nothing is left there.")
+                "Marks a member cluster unschedulable, moves its workloads elsewhere, and waits until it is empty. Exits with 1 if workloads remain.")
 public final class DrainCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
     @Mixin private ServerOptions server;
 
-    @Parameters(paramLabel = "CLUSTER", description = "The member.")
+    @Parameters(paramLabel = "CLUSTER", description = "The member cluster to drain.")
     private String cluster;
 
-    @Option(names = "--undo", description = "Lets work come again.")
+    @Option(names = "--undo", description = "Makes the cluster schedulable again.")
     private boolean undo;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             description =
-                    "How long to wait (default: ${DEFAULT-VALUE}); work goes on leaving after"
-                            + " that.")
+                    "The time to wait (default: ${DEFAULT-VALUE}). The drain continues after a timeout.")
     private int timeout = 600;
 
     @Override
@@ -49,13 +49,13 @@ public final class DrainCommand implements Callable<Integer> {
                     placing.drain(
                             DrainRequest.newBuilder().setCluster(cluster).setUndo(undo).build());
             if (undo) {
-                out.println(cluster + " takes work again");
+                out.println(cluster + " is schedulable again");
                 out.flush();
                 return 0;
             }
             try (ControlClient control = new ControlClient(config)) {
                 boolean empty = new DrainWait(cluster, timeout).await(control, placing, out);
-                out.println("`portolan drain --undo " + cluster + "` fills it again");
+                out.println("to make it schedulable again, run `portolan drain --undo " + cluster + "`");
                 out.flush();
                 return empty ? 0 : 1;
             }

@@ -13,11 +13,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Waits until a drained cluster runs no workloads, and reports those that cannot leave. */
+/**
+ * A poller that waits until a drained cluster runs no workloads, and reports the workloads that cannot move.
+ */
 record DrainWait(String cluster, int timeoutSeconds) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** Returns true if the cluster is empty. */
+    /**
+ * Waits and prints progress. Returns false if the timeout expires or no remaining workload can move.
+ */
     boolean await(ControlClient control, PlacementClient placing, PrintWriter out)
             throws InterruptedException {
         long end = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
@@ -26,12 +30,12 @@ record DrainWait(String cluster, int timeoutSeconds) {
         while (!left.isEmpty() && System.nanoTime() < end) {
             if (left.size() != before) {
                 before = left.size();
-                out.println("  " + before + " placements have work on " + cluster);
+                out.println("  placements remaining on " + cluster + ": " + before);
                 out.flush();
             } else {
                 List<List<String>> staying = staying(left, placing);
                 if (staying.size() == left.size()) {
-                    out.println("the rest stays on " + cluster + ":\n" + table(staying));
+                    out.println("these workloads cannot leave " + cluster + ":\n" + table(staying));
                     out.flush();
                     return false;
                 }
@@ -42,16 +46,7 @@ record DrainWait(String cluster, int timeoutSeconds) {
         out.println(
                 left.isEmpty()
                         ? cluster + " is empty"
-                        : "after "
-                                + timeoutSeconds
-                                + " s there is still work on "
-                                + cluster
-                                + ":\n"
-                                + table(
-                                        left.stream()
-                                                .map(placement ->
-                                                        row(placement, placement.status().reason()))
-                                                .toList()));
+                        : "timed out after " + timeoutSeconds + " s; workloads remain on " + cluster + ":\n" + table(left.stream().map(placement -> row(placement, placement.status().reason())).toList()));
         out.flush();
         return left.isEmpty();
     }
@@ -70,14 +65,16 @@ record DrainWait(String cluster, int timeoutSeconds) {
         return rows;
     }
 
-    /** Returns another cluster's refusal; one by the policy's affinity explains least. */
+    /**
+ * Returns the reason why another cluster was rejected. Cluster affinity is the least informative reason, so any other is preferred.
+ */
     private static String why(Preview now) {
         return now.verdicts().stream()
                 .filter(verdict -> !verdict.refusedBy().isEmpty())
                 .sorted(Comparator.comparing(verdict -> verdict.refusedBy().equals("affinity")))
                 .map(Verdict::reason)
                 .findFirst()
-                .orElse("nothing better is found");
+                .orElse("no better placement was found");
     }
 
     /** Returns the placements that are assigned to the cluster or still run there. */

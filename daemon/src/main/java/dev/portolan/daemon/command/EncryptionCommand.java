@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** {@code portolan encryption}: edits a key file, and shows how far a key rotation has come. */
+/**
+ * {@code portolan encryption}: edits the file of keys that encrypt Secrets, and shows the progress of a key rotation.
+ */
 @Command(name = "encryption", description = "Manages the keys that encrypt Secrets at rest.")
 public final class EncryptionCommand {
     @Spec private CommandSpec spec;
@@ -84,8 +86,7 @@ public final class EncryptionCommand {
                     .map(EncryptionStatus::of)
                     .orElseThrow(() ->
                             new ClientException(
-                                    "no node reports a key file, so Secrets are stored in clear;"
-                                            + " create one with `portolan encryption add-key`"));
+                                    "no node reports a key file, so Secrets are stored unencrypted; create one with `portolan encryption add-key`"));
         }
     }
 

@@ -24,26 +24,27 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** {@code portolan explain deployment/frontend -n boutique}: why a workload is where it is. */
-@Command(name = "explain", description = "Says where a workload runs and why, cluster by cluster.")
+/**
+ * {@code portolan explain KIND/NAME}: explains the scheduler's decision for a workload.
+ */
+@Command(name = "explain", description = "Shows where a workload is placed, with each cluster's scores or the reason it was rejected.")
 public final class ExplainCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "KIND/NAME", description = "The workload, as deployment/frontend.")
+    @Parameters(paramLabel = "KIND/NAME", description = "The workload, for example deployment/frontend.")
     private String workload;
 
     @Option(
-            names = {"-n", "--namespace"},
-            description = "Its namespace; else the one of the kubeconfig's context.")
+            names = {"-n", "--namespace"}, paramLabel = "NAMESPACE",
+            description = "The workload's namespace (default: from the kubeconfig context).")
     private String namespace = "";
 
     @Mixin private ServerOptions server;
 
     @Option(
-            names = "--revision",
+            names = "--revision", paramLabel = "REVISION",
             description =
-                    "The decision that was in force at this revision, which is later than the one"
-                            + " that it was decided at; else the one in force now.")
+                    "Explains the decision in effect at this revision (default: the current one). A decision takes effect after the revision that it is based on.")
     private long revision;
 
     @Override
@@ -51,9 +52,7 @@ public final class ExplainCommand implements Callable<Integer> {
         String[] parts = workload.split("/", -1);
         if (parts.length != 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
             throw new ClientException(
-                    "\""
-                            + workload
-                            + "\" is not KIND/NAME: write, for example, deployment/frontend");
+                    "\"" + workload + "\" is not KIND/NAME, for example deployment/frontend");
         }
         Kubeconfig config = server.kubeconfig();
         Namespace where = Namespace.of(namespace.isEmpty() ? config.namespace() : namespace);
@@ -86,12 +85,14 @@ public final class ExplainCommand implements Callable<Integer> {
                         new ClientException(workload + " was not placed at revision " + revision));
     }
 
-    /** The decision stands without the figures: what was written down is told all the same. */
+    /**
+ * Builds the report. If the gRPC API cannot supply every cluster's scores, falls back to those stored in the Placement.
+ */
     private String report(Kubeconfig config, Placement placement) throws InterruptedException {
         try (PlacementClient client = new PlacementClient(config, server.port())) {
             Optional<Preview> then = Preview.then(client, placement, new Revision(revision));
             if (then.isEmpty()) {
-                note("the history does not reach back to revision " + placement.spec().basedOn());
+                note("the retained history no longer includes revision " + placement.spec().basedOn());
             }
             Optional<Preview> now =
                     revision == 0 ? Optional.of(Preview.now(client, placement)) : Optional.empty();
@@ -103,7 +104,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     private void note(@Nullable String cause) {
-        spec.commandLine().getErr().println("note: only the foremost clusters are shown: " + cause);
+        spec.commandLine().getErr().println("note: only the top-ranked clusters are shown: " + cause);
     }
 
     private String unplaced(ControlClient client, Namespace where) {
@@ -111,11 +112,8 @@ public final class ExplainCommand implements Callable<Integer> {
                 client.list(ControlClient.path(ResourceType.PLACEMENTS, "v1alpha1", where, ""));
         String known =
                 placements.isEmpty()
-                        ? "nothing is placed in this namespace"
-                        : "placed there are "
-                                + String.join(
-                                        ", ",
-                                        placements.stream().map(ExplainCommand::name).toList());
+                        ? "this namespace has no placements"
+                        : "placed workloads: " + String.join(", ", placements.stream().map(ExplainCommand::name).toList());
         return workload
                 + " has no placement in namespace "
                 + where

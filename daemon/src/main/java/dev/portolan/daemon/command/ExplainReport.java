@@ -11,21 +11,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Turns a placement and its verdicts into text for a terminal. Pure. */
+/**
+ * The text output of {@code portolan explain}, and the table layout that other commands share.
+ */
 public final class ExplainReport {
     private ExplainReport() {}
 
     /**
-     * The whole story of one placement: the decision, every cluster's verdict, what the clusters
-     * report, the past. A decision keeps the figures that it was made on while what it is about
-     * moves on, so that those of now are shown where they are known, and both where they lead
-     * elsewhere.
-     *
-     * @param then the figures that it was made on; empty where they are not known any more, so that
-     *     the foremost ones, which are written down, stand for them
-     * @param now how it would be decided now; empty where nobody could be asked, or it is not of
-     *     interest
-     */
+ * Formats a placement: the decision, each cluster's verdict, messages from the members, and earlier decisions.
+ * 
+ * <p>Capacity and latency change after a decision, so the report shows the current scores if they are known. If they would lead to a different placement, it shows the original scores too.
+ * @param then the decision with its original scores; if empty, the top-ranked verdicts stored in the Placement are used
+ * @param now a dry run against the current state; empty if unavailable or not requested
+ */
     public static String of(Placement placement, Optional<Preview> then, Optional<Preview> now) {
         List<Verdict> made = then.map(Preview::verdicts).orElse(placement.status().verdicts());
         StringBuilder text = new StringBuilder();
@@ -69,27 +67,14 @@ public final class ExplainReport {
 
     private static String figures(Placement placement, List<Verdict> made, Preview now) {
         if (Set.copyOf(now.clusters()).equals(Set.copyOf(placement.spec().clusters()))) {
-            return "  now      the same, by the figures of revision "
-                    + now.basedOn()
-                    + ":\n\n"
-                    + verdicts(now.verdicts());
+            return "  now      unchanged; scores at revision " + now.basedOn() + ":\n\n" + verdicts(now.verdicts());
         }
-        return "  now      "
-                + clusters(now.clusters())
-                + ", by the figures of revision "
-                + now.basedOn()
-                + "; it is decided again when something that it is based on changes"
-                + "\n\n  the figures of revision "
-                + placement.spec().basedOn()
-                + "\n"
-                + verdicts(made)
-                + "\n  the figures of revision "
-                + now.basedOn()
-                + "\n"
-                + verdicts(now.verdicts());
+        return "  now      " + clusters(now.clusters()) + " would be chosen at revision " + now.basedOn() + "; the workload is rescheduled when an input changes\n\n  scores at revision " + placement.spec().basedOn() + "\n" + verdicts(made) + "\n  scores at revision " + now.basedOn() + "\n" + verdicts(now.verdicts());
     }
 
-    /** A table with a line for each cluster, chosen ones first, best score first. */
+    /**
+ * Returns a table with one row per cluster, ordered by assigned replicas and then by score. Rejected clusters come last.
+ */
     public static String verdicts(List<Verdict> verdicts) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("CLUSTER", "REPLICAS", "FITS", "SCORE", "WHY"));
@@ -105,7 +90,9 @@ public final class ExplainReport {
         return table(rows);
     }
 
-    /** {@code aws-frankfurt=2, gcp-london=1}, or {@code nowhere}. */
+    /**
+ * Returns text such as {@code aws-frankfurt=2, gcp-london=1}, or {@code nowhere} for an empty list.
+ */
     public static String clusters(List<ClusterReplicas> clusters) {
         return clusters.isEmpty()
                 ? "nowhere"
@@ -117,7 +104,9 @@ public final class ExplainReport {
                         .collect(Collectors.joining(", "));
     }
 
-    /** Columns padded to their widest cell, two blanks apart and in front. */
+    /**
+ * Formats a table. Each column is padded to its widest cell and preceded by two spaces.
+ */
     public static String table(List<List<String>> rows) {
         int columns = rows.getFirst().size();
         int[] widths = new int[columns];

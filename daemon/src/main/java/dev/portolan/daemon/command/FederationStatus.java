@@ -14,9 +14,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The content of {@code portolan status}. Pure.
- *
- * @param control the state of the control cluster, in one line
+ * The output of {@code portolan status}. The component names are the fields of its JSON format.
+ * @param control a one-line summary of the control cluster
  * @param problems one line for each member and placement that needs attention
  */
 record FederationStatus(
@@ -32,8 +31,9 @@ record FederationStatus(
     private static final int MAX_PROBLEMS_SHOWN = 10;
 
     /**
-     * @param nearest the peer with the shortest measured round trip
-     */
+ * One row of the member table.
+ * @param nearest the other member with the shortest measured round-trip time
+ */
     record MemberRow(
             String name,
             String state,

@@ -84,8 +84,7 @@ public final class JoinCommand implements Callable<Integer> {
                         access.open(name)
                                 .orElseThrow(() ->
                                         new ClientException(
-                                                "name the cluster's kubeconfig with"
-                                                        + " --member-kubeconfig FILE"))) {
+                                                "specify the cluster's kubeconfig with --member-kubeconfig FILE"))) {
             var join = new Join(new MemberRegistry(control), config, cluster, options);
             if (dryRun) {
                 for (Side side : only.map(List::of).orElse(List.of(Side.values()))) {

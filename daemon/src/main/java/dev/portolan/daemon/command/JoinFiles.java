@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a node needs of a running cluster before it can join. The authority above all: without its
- * files a node makes one of its own, and nobody believes it.
+ * A preflight check of the TLS files that a control node needs to join a running cluster. Without the cluster's certificate authority, the node would generate its own, which no peer trusts.
  */
 final class JoinFiles {
     private JoinFiles() {}
 
-    /** A line for each file that is not there; none for a node that does not join. */
+    /**
+ * Returns an error message for each missing file; empty unless {@code control.join} is set.
+ */
     static List<String> missing(PortolanConfig config) {
         List<String> missing = new ArrayList<>();
         if (!config.control().join()) {
@@ -24,9 +25,7 @@ final class JoinFiles {
             Path file = config.api().pki().resolve(name);
             if (!Files.isReadable(file)) {
                 missing.add(
-                        "api.pki: "
-                                + file
-                                + " is missing: copy the whole folder from a running node");
+                        "api.pki: " + file + " is missing: copy the entire directory from a running node");
             }
         }
         config.control()

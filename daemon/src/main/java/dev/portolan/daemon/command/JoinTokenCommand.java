@@ -20,17 +20,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** {@code portolan join-token NAME}: lets an agent register without access to its cluster. */
+/**
+ * {@code portolan join-token NAME}: issues a registration token for an agent in pull mode. Needs no access to the member cluster.
+ */
 @Command(
         name = "join-token",
         description =
-                "Prints a Secret with a single-use token, with which the agent of a member in pull"
-                        + " mode registers.")
+                "Prints a Secret with a single-use registration token for a member's agent in pull mode.")
 public final class JoinTokenCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private ServerOptions server;
 
-    @Parameters(paramLabel = "NAME", description = "The member.")
+    @Parameters(paramLabel = "NAME", description = "The member cluster.")
     private ClusterName name;
 
     @Option(

@@ -23,10 +23,12 @@ import picocli.CommandLine.Spec;
 
 import java.util.concurrent.Callable;
 
-/** {@code portolan nodes}: who belongs to the control cluster; its subcommands change that. */
+/**
+ * {@code portolan nodes}: lists the control nodes. Its subcommands change the Raft membership and transfer leadership.
+ */
 @Command(
         name = "nodes",
-        description = "Lists the control cluster's nodes, or changes them while it runs.",
+        description = "Lists, adds and removes control nodes, and transfers leadership.",
         subcommands = {
             NodesCommand.Add.class,
             NodesCommand.Remove.class,
@@ -62,13 +64,13 @@ public final class NodesCommand implements Callable<Integer> {
     @Command(
             name = "add",
             description =
-                    "Adds a node that is started with --join; it votes once it has caught up.")
+                    "Adds a node that was started with --join. It becomes a voter once it has caught up.")
     static final class Add implements Callable<Integer> {
         @ParentCommand private NodesCommand nodes;
 
         @Parameters(
                 paramLabel = "NAME=HOST:PORT",
-                description = "Its name, and where the other nodes reach it.")
+                description = "The node's name and the Raft address at which its peers reach it.")
         private String node;
 
         @Override
@@ -76,7 +78,7 @@ public final class NodesCommand implements Callable<Integer> {
             int sign = node.indexOf('=');
             if (sign < 1) {
                 throw new ClientException(
-                        "\"" + node + "\" is not NAME=HOST:PORT: write, as b=10.0.0.2:7443");
+                        "\"" + node + "\" is not NAME=HOST:PORT, for example b=10.0.0.2:7443");
             }
             String name = node.substring(0, sign);
             HostPort address = address(node.substring(sign + 1));
@@ -87,7 +89,7 @@ public final class NodesCommand implements Callable<Integer> {
                             .setHost(address.host())
                             .setPort(address.port())
                             .build());
-            nodes.say(name + " is added; it votes once it runs and has caught up");
+            nodes.say("added node " + name + "; it becomes a voter once it is running and has caught up");
             return 0;
         }
 
@@ -103,18 +105,17 @@ public final class NodesCommand implements Callable<Integer> {
     /** {@code portolan nodes remove b}. */
     @Command(
             name = "remove",
-            description = "Takes a node out for good; it comes back only empty, and added anew.")
+            description = "Removes a node permanently. To rejoin, it needs an empty data directory and must be added again.")
     static final class Remove implements Callable<Integer> {
         @ParentCommand private NodesCommand nodes;
 
-        @Parameters(paramLabel = "NAME", description = "The node.")
+        @Parameters(paramLabel = "NAME", description = "The node to remove.")
         private String node;
 
         @Option(
                 names = "--force",
                 description =
-                        "Even if the others must catch up first, and nothing can be written until"
-                                + " they have.")
+                        "Removes the node even if writes then block until the remaining nodes catch up.")
         private boolean force;
 
         @Override
@@ -122,13 +123,13 @@ public final class NodesCommand implements Callable<Integer> {
             nodes.ask(
                     NodeServiceGrpcClient.RemoveNode,
                     RemoveNodeRequest.newBuilder().setName(node).setForce(force).build());
-            nodes.say(node + " is removed; stop it, and empty its data directory");
+            nodes.say("removed node " + node + "; stop it and empty its data directory");
             return 0;
         }
     }
 
     /** {@code portolan nodes transfer b}. */
-    @Command(name = "transfer", description = "Has another node lead, as before maintenance.")
+    @Command(name = "transfer", description = "Transfers leadership to another node, for example before maintenance.")
     static final class Transfer implements Callable<Integer> {
         @ParentCommand private NodesCommand nodes;
 
@@ -136,7 +137,7 @@ public final class NodesCommand implements Callable<Integer> {
                 paramLabel = "NAME",
                 arity = "0..1",
                 description =
-                        "The node that is to lead; else the one that has the most of the log.")
+                        "The new leader (default: the node with the most up-to-date log).")
         private String node = "";
 
         @Override
@@ -146,7 +147,7 @@ public final class NodesCommand implements Callable<Integer> {
                                     NodeServiceGrpcClient.TransferLeadership,
                                     TransferLeadershipRequest.newBuilder().setTo(node).build())
                             .getLeader();
-            nodes.say(leader + " leads");
+            nodes.say(leader + " is the leader");
             return 0;
         }
     }

@@ -12,25 +12,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The control cluster's nodes, for people and for programs. */
+/**
+ * The text and JSON output of {@code portolan nodes}.
+ */
 final class NodesReport {
-    /** Heartbeats come several times a second; what is younger is now. */
+    /**
+ * A more recent contact is shown as "now", because heartbeats arrive several times per second.
+ */
     private static final long NOW_MILLIS = 1000;
 
     private NodesReport() {}
 
-    /** A line for each node, and what to know of the whole. */
+    /**
+ * Returns a table with one row per node, followed by the quorum size.
+ */
     static String table(ListNodesResponse nodes) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("NODE", "ADDRESS", "ROLE", "BEHIND", "HEARD"));
+        rows.add(List.of("NODE", "ADDRESS", "ROLE", "BEHIND", "LAST CONTACT"));
         nodes.getNodesList().forEach(node -> rows.add(row(node)));
         return ExplainReport.table(rows) + "\n" + summary(nodes);
     }
 
     /**
-     * {@code {"seenBy": "a", "nodes": [{"name": "a", "address": "10.0.0.1:7443", "role": "leader",
-     * "entriesBehind": 0, "silentMillis": 0}]}}; the last two are absent where they are not known.
-     */
+ * Returns JSON of the form {@code {"seenBy": "a", "nodes": [{"name": "a", "address": "10.0.0.1:7443", "role": "leader", "entriesBehind": 0, "silentMillis": 0}]}}. The last two fields are omitted if unknown.
+ */
     static String json(ListNodesResponse nodes) {
         ObjectNode root = Json.mapper().createObjectNode().put("seenBy", nodes.getSeenBy());
         var list = root.putArray("nodes");
@@ -58,7 +63,7 @@ final class NodesReport {
                                     + role(node)
                                     + (silentMillis < NOW_MILLIS
                                             ? ""
-                                            : ", silent for " + silentMillis / 1000 + " s")
+                                            : ", last contact " + silentMillis / 1000 + " s ago")
                                     + ")";
                         })
                         .collect(Collectors.joining(", "))
@@ -82,9 +87,7 @@ final class NodesReport {
                         voters,
                         isLeaders
                                 ? ""
-                                : " This is as "
-                                        + nodes.getSeenBy()
-                                        + " sees it, which reaches no leader; it may be old.");
+                                : " Node " + nodes.getSeenBy() + " cannot reach a leader, so its view may be stale.");
     }
 
     private static List<String> row(ControlNode node) {

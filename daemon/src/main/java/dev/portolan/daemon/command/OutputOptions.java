@@ -4,7 +4,9 @@ import dev.portolan.model.resource.Json;
 
 import picocli.CommandLine.Option;
 
-/** The choice between a report for people and JSON for programs. */
+/**
+ * The {@code --output} option of commands that print either a table or JSON.
+ */
 final class OutputOptions {
     enum Format {
         TABLE,

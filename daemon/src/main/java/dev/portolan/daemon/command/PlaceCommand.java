@@ -19,20 +19,22 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-/** {@code portolan place -f FILE [--dry-run]}: where a manifest goes, asked over gRPC. */
+/**
+ * {@code portolan place -f FILE [--dry-run]}: submits a manifest to the gRPC placement API and prints the decision.
+ */
 @Command(
         name = "place",
-        description = "Places one manifest through the gRPC API, or says where it would go.")
+        description = "Schedules one manifest through the gRPC API and prints the decision.")
 public final class PlaceCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     @Option(
-            names = {"-f", "--filename"},
+            names = {"-f", "--filename"}, paramLabel = "FILE",
             required = true,
-            description = "The manifest: one object, YAML or JSON.")
+            description = "A YAML or JSON manifest with one object.")
     private Path file;
 
-    @Option(names = "--dry-run", description = "Decides and writes nothing.")
+    @Option(names = "--dry-run", description = "Prints the decision without storing anything.")
     private boolean dryRun;
 
     @Mixin private ServerOptions server;
@@ -62,7 +64,7 @@ public final class PlaceCommand implements Callable<Integer> {
                 "%s/%s %s: %s%n",
                 decision.getWorkload().getKind().toLowerCase(Locale.ROOT),
                 decision.getWorkload().getName(),
-                dryRun ? "would go to" : "goes to",
+                dryRun ? "would be placed on" : "is placed on",
                 ExplainReport.clusters(made.clusters()));
         out.println("  why      " + decision.getReason());
         out.println("  policy   " + decision.getPolicy());

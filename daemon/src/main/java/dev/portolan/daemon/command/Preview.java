@@ -19,9 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A decision as the placement API gives it.
- *
- * @param basedOn the revision of the federation that it was made on
+ * A scheduling decision with every cluster's verdict, converted from the gRPC API's messages to model types.
+ * @param basedOn the store revision that the scheduler read
  */
 public record Preview(Revision basedOn, List<ClusterReplicas> clusters, List<Verdict> verdicts) {
     public Preview {
@@ -30,10 +29,9 @@ public record Preview(Revision basedOn, List<ClusterReplicas> clusters, List<Ver
     }
 
     /**
-     * How a placed workload would be decided at this moment; writes nothing.
-     *
-     * @throws ClientException when there is no answer
-     */
+ * Returns the decision that the scheduler would make for a placed workload now. Stores nothing.
+ * @throws ClientException if the call fails
+ */
     public static Preview now(PlacementClient client, Placement placement)
             throws InterruptedException {
         PlaceRequest request =
@@ -46,12 +44,11 @@ public record Preview(Revision basedOn, List<ClusterReplicas> clusters, List<Ver
     }
 
     /**
-     * What was found out when a decision was made.
-     *
-     * @param revision at which it was in force; {@link Revision#ZERO} for the one in force now
-     * @return empty where the history does not reach back to it any more
-     * @throws ClientException when there is no answer
-     */
+ * Fetches a committed decision with the scores that it was based on.
+ * @param revision a revision at which the decision was in effect; {@link Revision#ZERO} for the current decision
+ * @return empty if the retained history no longer includes the decision
+ * @throws ClientException if the call fails
+ */
     public static Optional<Preview> then(
             PlacementClient client, Placement placement, Revision revision)
             throws InterruptedException {

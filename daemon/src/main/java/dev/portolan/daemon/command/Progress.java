@@ -6,19 +6,24 @@ import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/** Says once a second how much there is, so that a person sees that it goes on. */
+/**
+ * A progress indicator that prints the downloaded size of a backup at most once per second.
+ */
 final class Progress implements LongConsumer {
     private static final Duration BETWEEN = Duration.ofSeconds(1);
 
     private final PrintWriter out;
     private final LongSupplier nanos;
 
-    /** When something was said last, or the first part came. */
+    /**
+ * The time of the last report or, before that, of the first chunk.
+ */
     private OptionalLong said = OptionalLong.empty();
 
     /**
-     * @param nanos a clock that only goes forward
-     */
+ * Creates an indicator.
+ * @param nanos a monotonic clock, in nanoseconds
+ */
     Progress(PrintWriter out, LongSupplier nanos) {
         this.out = out;
         this.nanos = nanos;

@@ -17,22 +17,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 
-/** {@code portolan rebalance}: moves workloads to where they are better for all together. */
+/**
+ * {@code portolan rebalance}: moves replicas between clusters to improve the federation's total placement score.
+ */
 @Command(
         name = "rebalance",
-        description = "Moves workloads to where they are better for all together, a few at a time.")
+        description = "Moves replicas between clusters, in waves, to improve the overall placement.")
 public final class RebalanceCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
     @Mixin private ServerOptions server;
 
-    @Option(names = "--dry-run", description = "Say what would be moved, and move nothing.")
+    @Option(names = "--dry-run", description = "Prints the proposed moves without making them.")
     private boolean dryRun;
 
-    @Option(names = "--replicas", description = "The most that are moved at a time; 10.")
+    @Option(names = "--replicas", paramLabel = "N", description = "The maximum number of replicas to move in one wave (default: 10).")
     private int replicas;
 
-    @Option(names = "--waves", description = "How often that is done at most; 100.")
+    @Option(names = "--waves", paramLabel = "N", description = "The maximum number of waves (default: 100).")
     private int waves;
 
     @Override
@@ -53,13 +55,15 @@ public final class RebalanceCommand implements Callable<Integer> {
     }
 
     private static String begun(String name) {
-        return "begun; how far it is: kubectl get rebalance " + name + " --watch\n";
+        return "rebalance started; follow it with: kubectl get rebalance " + name + " --watch\n";
     }
 
-    /** A line for each move, and one that sums up. */
+    /**
+ * Formats a dry run: one row per proposed move, then a summary.
+ */
     static String report(RebalanceResponse answer) {
         if (answer.getMovesCount() == 0) {
-            return "no move is worth what it costs\n";
+            return "nothing to rebalance: no move gains more than it costs\n";
         }
         List<List<String>> rows = new ArrayList<>();
         rows.add(
@@ -69,13 +73,12 @@ public final class RebalanceCommand implements Callable<Integer> {
         return ExplainReport.table(rows)
                 + String.format(
                         Locale.ROOT,
-                        "\n  %d replicas would move, and all together be %.0f points better"
-                                + " placed%s\n",
+                        "\n  %d replicas would move, and the total score would improve by %.0f points%s\n",
                         replicas,
                         answer.getGain(),
                         answer.getPlaced() == 0
                                 ? ""
-                                : "; " + answer.getPlaced() + " that have no place would get one");
+                                : "; " + answer.getPlaced() + " unplaced replicas would be placed");
     }
 
     private static List<String> row(ProposedMove move) {

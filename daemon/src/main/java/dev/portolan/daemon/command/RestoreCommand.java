@@ -26,23 +26,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** {@code portolan backup restore FILE}: the disk of a node that begins with a backup. */
+/**
+ * {@code portolan backup restore FILE}: initializes the first node of a new control cluster from a backup.
+ */
 @Command(
         name = "restore",
         description =
-                "Makes the data directory of a node that does not run yet: the first one of a new"
-                        + " control cluster.")
+                "Restores a backup into the data directory of a new control cluster's first node. Run it before you start that node.")
 final class RestoreCommand implements Callable<Integer> {
     @ParentCommand private BackupCommand backup;
     @Mixin private SettingsOptions settings;
 
-    @Parameters(paramLabel = "FILE", description = "The backup.")
+    @Parameters(paramLabel = "FILE", description = "The backup file.")
     private Path file;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "The same as --set node.dataDir=DIR.")
+            description = "The data directory to restore into. Same as --set node.dataDir=DIR.")
     private Optional<Path> dataDir = Optional.empty();
 
     @Override

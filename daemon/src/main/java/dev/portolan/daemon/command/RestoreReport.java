@@ -10,12 +10,14 @@ import dev.portolan.model.resource.Json;
 
 import java.util.List;
 
-/** What a restore has made, and what is next. Pure. */
+/**
+ * The text and JSON output of {@code portolan backup restore}, including the operator's next steps.
+ */
 final class RestoreReport {
     private RestoreReport() {}
 
     static String text(BackupLabel label, FederationState state, ControlPlace place) {
-        return "%s: begins with %d objects at revision %s%n"
+        return "%s: restored %d objects at revision %s%n"
                         .formatted(place.directory(), state.size(), state.revision())
                 + ExplainReport.table(
                         List.of(
@@ -24,16 +26,15 @@ final class RestoreReport {
                 + """
 
                 Next:
-                1. See to it that no node of the old control cluster runs, or ever starts again.
-                2. Start this one: portolan daemon, with the same settings.
-                3. Start the others with empty disks: portolan daemon --join; then portolan nodes add.
+                1. Stop every node of the old control cluster, and never start one again.
+                2. Start this node with `portolan daemon` and the same settings.
+                3. Start each other node empty with `portolan daemon --join`, then run `portolan nodes add`.
                 """;
     }
 
     /**
-     * {@code {"directory": "…", "node": "portolan-1", "address": "10.0.0.1:7443", "taken":
-     * "2026-…Z", "revision": 1048581, "objects": 3}}.
-     */
+ * Returns JSON of the form {@code {"directory": "…", "node": "portolan-1", "address": "10.0.0.1:7443", "taken": "2026-…Z", "revision": 1048581, "objects": 3}}.
+ */
     static ObjectNode json(BackupLabel label, FederationState state, ControlPlace place) {
         return Json.mapper()
                 .createObjectNode()

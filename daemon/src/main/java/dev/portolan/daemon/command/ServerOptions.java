@@ -5,34 +5,39 @@ import dev.portolan.daemon.client.Kubeconfig;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The options that say which control cluster is asked, and as whom; subcommands have them too. */
+/**
+ * The options that select a control cluster and the credentials for it. Subcommands inherit them.
+ */
 final class ServerOptions {
     @Option(
-            names = "--kubeconfig",
+            names = "--kubeconfig", paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "Else KUBECONFIG, else ~/.kube/config.")
+            description = "The control cluster's kubeconfig (default: the KUBECONFIG variable, then ~/.kube/config).")
     private String kubeconfig = "";
 
     @Option(
-            names = "--context",
+            names = "--context", paramLabel = "NAME",
             scope = ScopeType.INHERIT,
-            description = "The kubeconfig's context (default: the current one).")
+            description = "The kubeconfig context to use (default: the current one).")
     private String context = "";
 
     @Option(
-            names = "--grpc-port",
+            names = "--grpc-port", paramLabel = "PORT",
             scope = ScopeType.INHERIT,
-            description = "Port of the gRPC APIs (default: ${DEFAULT-VALUE}).")
+            description = "The port of the control node's gRPC API (default: ${DEFAULT-VALUE}).")
     private int port = 8444;
 
     /**
-     * @throws dev.portolan.daemon.client.ClientException when there is none, or it cannot be read
-     */
+ * Loads the selected kubeconfig.
+ * @throws dev.portolan.daemon.client.ClientException if it is missing or unreadable
+ */
     Kubeconfig kubeconfig() {
         return Kubeconfig.find(kubeconfig, context, System.getenv());
     }
 
-    /** Where the gRPC APIs are, at the host of the kubeconfig's server. */
+    /**
+ * Returns the port of the gRPC API. The host is that of the kubeconfig's server.
+ */
     int port() {
         return port;
     }

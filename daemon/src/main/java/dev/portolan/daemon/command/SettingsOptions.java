@@ -15,21 +15,24 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The options that say which settings a daemon has. */
+/**
+ * The {@code --config} and {@code --set} options, which supply a control node's settings.
+ */
 final class SettingsOptions {
-    @Option(names = "--config", description = "The settings, YAML; without it the defaults hold.")
+    @Option(names = "--config", paramLabel = "FILE", description = "The YAML settings file. Without it, the built-in defaults apply.")
     private Optional<Path> file = Optional.empty();
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "Overrides a setting, as --set api.listen=0.0.0.0:9443.")
+            description = "Overrides a setting, for example --set api.listen=0.0.0.0:9443.")
     private Map<String, String> flags = Map.of();
 
     /**
-     * @param more settings that other options stand for
-     * @throws ClientException with every problem that there is
-     */
+ * Reads and validates the settings from the file, the environment and the overrides.
+ * @param more settings implied by other options, such as {@code --join}
+ * @throws ClientException if the settings are invalid; the message lists every error
+ */
     PortolanConfig read(Map<String, String> more) throws IOException {
         String yaml = file.isPresent() ? Files.readString(file.get()) : "";
         String name = file.map(Path::toString).orElse("defaults");
@@ -38,7 +41,7 @@ final class SettingsOptions {
         return switch (ConfigReader.read(new ConfigSources(name, yaml, System.getenv(), set))) {
             case ConfigResult.Valid valid -> valid.config();
             case ConfigResult.Invalid invalid ->
-                    throw new ClientException("the settings are wrong:\n" + invalid.describe());
+                    throw new ClientException("invalid settings:\n" + invalid.describe());
         };
     }
 }

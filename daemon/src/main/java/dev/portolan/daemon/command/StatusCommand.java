@@ -24,7 +24,7 @@ import java.util.concurrent.Callable;
 /** {@code portolan status}: shows the federation on one screen. */
 @Command(
         name = "status",
-        description = "Shows the control nodes, the members, and what needs attention.")
+        description = "Shows the control nodes, the member clusters, and any problems.")
 public final class StatusCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private ServerOptions server;
@@ -48,7 +48,9 @@ public final class StatusCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** The rest of the screen is useful also to a user who may not list the nodes. */
+    /**
+ * Summarises the control nodes. A failure is shown inline, so a user without permission to list them still gets the rest of the report.
+ */
     private String controlNodes(Kubeconfig config) throws InterruptedException {
         try (var caller = new GrpcCaller(config, server.port())) {
             return NodesReport.line(

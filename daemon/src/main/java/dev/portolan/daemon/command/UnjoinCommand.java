@@ -19,7 +19,9 @@ import picocli.CommandLine.Spec;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** {@code portolan unjoin NAME}: removes a member, and what the federation put there. */
+/**
+ * {@code portolan unjoin NAME}: removes a member cluster from the federation and deletes the objects that Portolan created in it.
+ */
 @Command(
         name = "unjoin",
         description =
@@ -31,12 +33,12 @@ public final class UnjoinCommand implements Callable<Integer> {
 
     @Mixin private MemberAccessOptions access;
 
-    @Parameters(paramLabel = "NAME", description = "The member.")
+    @Parameters(paramLabel = "NAME", description = "The member cluster to remove.")
     private ClusterName name;
 
     @Option(
             names = "--orphan",
-            description = "Leaves the propagated objects running, as the cluster's own.")
+            description = "Leaves the propagated objects running, no longer managed by Portolan.")
     private boolean orphan;
 
     @Option(

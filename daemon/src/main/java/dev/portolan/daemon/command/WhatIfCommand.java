@@ -24,17 +24,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** {@code portolan what-if}: what would move, and what would fit nowhere; nothing is changed. */
+/**
+ * {@code portolan what-if}: shows which workloads a hypothetical change would move or leave unplaced. Stores nothing.
+ * 
+ * <p>picocli uses the names of the annotated methods as subcommand names.
+ */
 @Command(
         name = "what-if",
-        description = "Says what would move if something changed, and changes nothing.")
+        description = "Simulates a change and shows which workloads would move. Changes nothing.")
 public final class WhatIfCommand {
     @Spec private CommandSpec spec;
 
     @Mixin private ServerOptions server;
 
-    @Command(description = "If clusters were lost, with what runs there.")
-    int lose(@Parameters(paramLabel = "CLUSTER", arity = "1..*") List<String> clusters)
+    @Command(description = "Simulates the loss of clusters and everything that runs on them.")
+    int lose(@Parameters(paramLabel = "CLUSTER", arity = "1..*", description = "The member clusters.") List<String> clusters)
             throws InterruptedException {
         return ask(
                 clusters.stream()
@@ -42,8 +46,8 @@ public final class WhatIfCommand {
                         .toList());
     }
 
-    @Command(description = "If all work were to leave clusters.")
-    int drain(@Parameters(paramLabel = "CLUSTER", arity = "1..*") List<String> clusters)
+    @Command(description = "Simulates draining clusters.")
+    int drain(@Parameters(paramLabel = "CLUSTER", arity = "1..*", description = "The member clusters.") List<String> clusters)
             throws InterruptedException {
         return ask(
                 clusters.stream()
@@ -51,13 +55,13 @@ public final class WhatIfCommand {
                         .toList());
     }
 
-    @Command(description = "If a cluster joined: a MemberCluster with its capacity in the status.")
-    int add(@Parameters(paramLabel = "FILE") Path file) throws IOException, InterruptedException {
+    @Command(description = "Simulates adding a cluster, given as a MemberCluster with its capacity in the status.")
+    int add(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file) throws IOException, InterruptedException {
         return ask(List.of(Supposition.newBuilder().setAddedCluster(read(file)).build()));
     }
 
-    @Command(description = "If an object were applied: a workload, a policy, a quota.")
-    int apply(@Parameters(paramLabel = "FILE") Path file) throws IOException, InterruptedException {
+    @Command(description = "Simulates applying a workload, a policy or a quota.")
+    int apply(@Parameters(paramLabel = "FILE", description = "The manifest.") Path file) throws IOException, InterruptedException {
         return ask(List.of(Supposition.newBuilder().setAppliedManifest(read(file)).build()));
     }
 
@@ -68,19 +72,19 @@ public final class WhatIfCommand {
         return Files.readString(file);
     }
 
-    @Command(description = "If a workload had another number of replicas.")
+    @Command(description = "Simulates scaling a workload.")
     int scale(
-            @Parameters(paramLabel = "KIND/NAME", description = "As Deployment/frontend.")
+            @Parameters(paramLabel = "KIND/NAME", description = "The workload, for example Deployment/frontend.")
                     String workload,
-            @Parameters(paramLabel = "REPLICAS") int replicas,
+            @Parameters(paramLabel = "REPLICAS", description = "The new number of replicas.") int replicas,
             @Option(
-                            names = {"-n", "--namespace"},
-                            description = "Else the one of the kubeconfig's context.")
+                            names = {"-n", "--namespace"}, paramLabel = "NAMESPACE",
+                            description = "The workload's namespace (default: from the kubeconfig context).")
                     String namespace)
             throws InterruptedException {
         int slash = workload.indexOf('/');
         if (slash < 1) {
-            throw new ClientException("\"" + workload + "\" is not KIND/NAME, as Deployment/cart");
+            throw new ClientException("\"" + workload + "\" is not KIND/NAME, for example Deployment/cart");
         }
         Kubeconfig config = server.kubeconfig();
         return ask(
@@ -116,7 +120,9 @@ public final class WhatIfCommand {
         return 0;
     }
 
-    /** A line for each workload that would be placed otherwise, and one that counts. */
+    /**
+ * Formats one row per workload whose placement would change, then a summary.
+ */
     static String report(WhatIfResponse answer) {
         if (answer.getChangesCount() == 0) {
             return "nothing would change\n";
@@ -125,12 +131,10 @@ public final class WhatIfCommand {
                 answer.getChangesList().stream()
                         .map(WhatIfCommand::row)
                         .collect(Collectors.toList());
-        rows.addFirst(List.of("NAMESPACE", "WORKLOAD", "NOW", "THEN", "WITHOUT A PLACE", "WHY"));
+        rows.addFirst(List.of("NAMESPACE", "WORKLOAD", "BEFORE", "AFTER", "UNPLACED", "WHY"));
         long homeless =
                 answer.getChangesList().stream().filter(change -> change.getUnplaced() > 0).count();
-        return ExplainReport.table(rows)
-                + "\n  %d would be placed otherwise, %d of them not whole\n"
-                        .formatted(answer.getChangesCount(), homeless);
+        return ExplainReport.table(rows) + "\n  %d placements would change, %d of them with unplaced replicas\n".formatted(answer.getChangesCount(), homeless);
     }
 
     private static List<String> row(SupposedChange change) {

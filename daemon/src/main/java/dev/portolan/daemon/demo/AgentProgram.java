@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** The member's agent, as a program inside a simulated member: heartbeat and probes. */
+/**
+ * An adapter that runs the real member agent, with its heartbeat and latency probes, inside a simulated cluster.
+ */
 public final class AgentProgram implements MemberProgram {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -61,7 +63,7 @@ public final class AgentProgram implements MemberProgram {
         try {
             return InetAddress.getByName(member.address());
         } catch (UnknownHostException e) {
-            throw new IllegalStateException(member.address() + " is no address", e);
+            throw new IllegalStateException(member.address() + " is not a valid IP address", e);
         }
     }
 

@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The chapter about names: a client inside a member asks for a service that runs in others. The way
- * to the nearest becomes longer, then the nearest becomes full; the answers follow within seconds.
+ * The DNS part of {@code portolan demo --story}. A client in one member cluster resolves a service that runs in several others. The story raises the latency to the nearest one, then exhausts its capacity, and checks that the answers adapt within seconds.
  */
 final class AnswerOrder {
     private static final double DETOUR_MILLIS = 400;
@@ -26,10 +25,11 @@ final class AnswerOrder {
     private final Duration limit;
 
     /**
-     * @param name of a service that several members serve, answered with their gateways
-     * @param client the member from which it is asked for, which does not serve it
-     * @param limit until answers follow a change
-     */
+ * Creates the story.
+ * @param name the DNS name of a service that resolves to the gateways of several members
+ * @param client the member that sends the queries; it must not run the service
+ * @param limit the time within which answers must reflect a change
+ */
     AnswerOrder(
             StoryWorld world,
             Narrator narrator,
@@ -49,9 +49,9 @@ final class AnswerOrder {
     }
 
     void play() throws InterruptedException {
-        narrator.chapter("A pod in " + client + " asks for the shop");
+        narrator.chapter("A pod in " + client + " resolves the shop's frontend");
         boolean several = patience.until(SETTLED, () -> startsWithTheNearest(answer()));
-        checks.that(several, "several members are offered, the nearest first: " + answer());
+        checks.that(several, "DNS returns several members, nearest first: " + answer());
         if (!several) {
             return;
         }
@@ -60,7 +60,9 @@ final class AnswerOrder {
         fullMember(answer().getFirst());
     }
 
-    /** Compares with the simulated network: the load of the start inflates the first probes. */
+    /**
+ * Checks the order against the simulated latencies, because CPU load at startup inflates the first measurements.
+ */
     private boolean startsWithTheNearest(List<ClusterName> answer) {
         return answer.size() > 1
                 && answer.stream()
@@ -73,21 +75,21 @@ final class AnswerOrder {
         double before = world.roundTrip(client, nearest);
         world.delay(client, nearest, DETOUR_MILLIS);
         narrator.say(
-                "a cable breaks: %s is now %.0f ms away, not %.0f"
+                "a link fails: the round trip to %s is now %.0f ms, up from %.0f ms"
                         .formatted(nearest, DETOUR_MILLIS, before));
         follows(answer -> !answer.getFirst().equals(nearest), "another member comes first");
         world.delay(client, nearest, before);
-        narrator.say("the cable is mended");
+        narrator.say("the link is repaired");
         follows(answer -> answer.getFirst().equals(nearest), nearest + " comes first again");
     }
 
     private void fullMember(ClusterName nearest) throws InterruptedException {
         world.fill(nearest);
-        narrator.say("somebody else's work takes all the room in " + nearest);
-        follows(answer -> !answer.contains(nearest), "no new clients are sent there");
+        narrator.say("a workload outside the federation uses all free capacity in " + nearest);
+        follows(answer -> !answer.contains(nearest), "DNS omits the full member");
         narrator.show(world.why(name, client));
         world.empty(nearest);
-        narrator.say("it ends");
+        narrator.say("that workload is deleted");
         follows(answer -> answer.getFirst().equals(nearest), nearest + " comes first again");
     }
 
@@ -105,7 +107,9 @@ final class AnswerOrder {
         checks.that(followed, "%s after %.1f s: %s".formatted(claim, seconds, answer()));
     }
 
-    /** The members that the answer leads to, in its order. */
+    /**
+ * Resolves the service and returns the member of each address, in answer order.
+ */
     private List<ClusterName> answer() {
         return world.resolve(name, client).stream().flatMap(a -> world.owner(a).stream()).toList();
     }

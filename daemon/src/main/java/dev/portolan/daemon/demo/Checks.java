@@ -3,7 +3,9 @@ package dev.portolan.daemon.demo;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a story claims and whether it held. One thread's own. */
+/**
+ * The results of the checks in {@code portolan demo --story}. Not thread-safe.
+ */
 final class Checks {
     private final Narrator narrator;
     private final List<String> failed = new ArrayList<>();
@@ -13,7 +15,9 @@ final class Checks {
         this.narrator = narrator;
     }
 
-    /** Notes a claim; a story goes on after one that failed, to show the rest. */
+    /**
+ * Records and prints the result of a check. A failure does not stop the story.
+ */
     void that(boolean holds, String claim) {
         if (holds) {
             held++;
@@ -27,10 +31,12 @@ final class Checks {
         return failed.isEmpty() && held > 0;
     }
 
-    /** {@code 14 checks held}, or which did not. */
+    /**
+ * Returns text such as {@code 14 checks passed}, or a list of the failed checks.
+ */
     String summary() {
         return failed.isEmpty()
-                ? held + " checks held"
+                ? held + " checks passed"
                 : failed.size()
                         + " of "
                         + (held + failed.size())

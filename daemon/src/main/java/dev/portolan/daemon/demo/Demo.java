@@ -36,9 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A whole federation in this process: control nodes, simulated members in real regions, agents
- * inside them, and a shop applied through kubectl's own protocol. {@link #close} ends all of it and
- * leaves nothing behind.
+ * The running demo: control nodes, simulated member clusters that model real regions, their agents, and a sample shop applied through the Kubernetes API. Everything runs in this process. {@link #close} stops it and deletes its files.
  */
 public final class Demo implements AutoCloseable {
     private static final int CONTROL_PORT = 8443;
@@ -63,13 +61,11 @@ public final class Demo implements AutoCloseable {
     private final Federation federation;
 
     /**
-     * Starts everything and applies the manifests; returns when the shop runs.
-     *
-     * @param plan the members; on fixed ports the control node takes its well-known ports as well
-     * @param files are closed, and so removed, with the demo
-     * @throws IOException naming the address that cannot be bound or the manifest that cannot be
-     *     read
-     */
+ * Starts the federation, applies the manifests, and waits for the shop to become ready.
+ * @param plan the member clusters; if they use fixed ports, the first control node uses its default ports too
+ * @param files the working directory, which is deleted when the demo closes
+ * @throws IOException if an address cannot be bound or a manifest cannot be read
+ */
     static Demo start(
             DemoOptions options,
             FleetPlan plan,
@@ -164,7 +160,7 @@ public final class Demo implements AutoCloseable {
                         new InetSocketAddress(
                                 InetAddress.getLoopbackAddress(), first.api().port()));
         URI controlUrl = URI.create("https://" + plan.controlAddress() + ":" + control.getPort());
-        narrator.say("starting the agents inside the members");
+        narrator.say("starting the agents in the member clusters");
         VolumeProgram.ControlAccess volumes =
                 new VolumeProgram.ControlAccess(
                         controlUrl, first.authority().certificatePem(), token);
@@ -183,7 +179,7 @@ public final class Demo implements AutoCloseable {
 
     private void applyManifests() throws IOException, InterruptedException {
         KubectlApply kubectl = new KubectlApply(client);
-        narrator.say("applying " + options.manifests() + " as kubectl would");
+        narrator.say("applying the manifests in " + options.manifests());
         fleet.members().forEach(member -> apply(kubectl, MemberSecrets.of(member)));
         try (var listing = Files.list(options.manifests())) {
             for (Path file : listing.filter(Demo::isNumbered).sorted().toList()) {
@@ -202,9 +198,8 @@ public final class Demo implements AutoCloseable {
     }
 
     /**
-     * A member's manifest with the ports that its simulated cluster really has, where those are not
-     * the fixed ones.
-     */
+ * Rewrites a MemberCluster manifest with the simulated cluster's actual addresses, unless the demo uses fixed ports.
+ */
     private Document placed(Document object) {
         if (plan.fixedPorts() || !object.kind().equals("MemberCluster")) {
             return object;
@@ -234,18 +229,13 @@ public final class Demo implements AutoCloseable {
                                         == count);
         narrator.say(
                 ready
-                        ? "all members are ready and have measured their distances"
-                        : "going on, although measurements have not settled; not ready:  "
-                                + federation.members().stream()
-                                        .filter(member -> !member.isReady())
-                                        .map(member -> member.name().value())
-                                        .toList());
+                        ? "all members are ready and have measured the latency to each other"
+                        : "continuing before latency measurements have settled; members not ready: " + federation.members().stream().filter(member -> !member.isReady()).map(member -> member.name().value()).toList());
     }
 
     /**
-     * Returns true if the member's round trips are close to the simulated ones. The load of the
-     * start inflates the first probes, and a shop placed by those would move once they settle.
-     */
+ * Returns true if the member's measured round-trip times are close to the simulated ones. CPU load at startup inflates the first probes, and workloads placed by those values would move once they settle.
+ */
     private boolean hasMeasured(MemberCluster member) {
         List<LatencySample> samples = member.status().latency();
         return samples.size() == plan.members().size() - 1
@@ -258,7 +248,7 @@ public final class Demo implements AutoCloseable {
     }
 
     private void awaitShop() throws InterruptedException {
-        narrator.say("waiting for the shop");
+        narrator.say("waiting for the sample shop to become ready");
         Patience patience = new Patience(clock);
         Optional<Readiness> ready =
                 patience.await(
@@ -269,16 +259,15 @@ public final class Demo implements AutoCloseable {
         Readiness now = ready.orElseGet(federation::readiness);
         narrator.say(
                 (ready.isPresent()
-                                ? "the shop runs: "
-                                : "going on, although the shop is not whole: ")
+                                ? "the shop is running: "
+                                : "continuing before the shop is fully ready: ")
                         + now.describe());
     }
 
     /**
-     * Plays the story; whether all of its checks held.
-     *
-     * @param answersFollow how soon names are to follow what happens in the network
-     */
+ * Runs the scripted outage, and returns true if every check passed.
+ * @param answersFollow the time within which DNS answers must reflect a change
+ */
     boolean play(Duration answersFollow) throws InterruptedException {
         return new Story(federation, world(), narrator, clock, answersFollow).play();
     }
@@ -307,12 +296,16 @@ public final class Demo implements AutoCloseable {
         return client;
     }
 
-    /** The placement API of the first node. */
+    /**
+ * Returns a client of the first node's gRPC placement API.
+ */
     PlacementClient placing() {
         return placing;
     }
 
-    /** Where the first node answers DNS. */
+    /**
+ * Returns the address of the first node's DNS server.
+ */
     InetSocketAddress dnsAddress() {
         return nodes.getFirst().dns().addresses().values().iterator().next();
     }
@@ -334,7 +327,7 @@ public final class Demo implements AutoCloseable {
                 .min(
                         Comparator.comparingDouble(member ->
                                 fleet.network().roundTrip(SimulatedNetwork.CONTROL, member)))
-                .orElseThrow(() -> new IllegalArgumentException("a demo needs members"));
+                .orElseThrow(() -> new IllegalArgumentException("the demo needs at least one member cluster"));
     }
 
     private static boolean isNumbered(Path file) {
@@ -343,9 +336,6 @@ public final class Demo implements AutoCloseable {
 
     static ClientException noManifests(Path folder) {
         return new ClientException(
-                "there are no manifests in "
-                        + folder
-                        + ": start from the project's folder, or name"
-                        + " one by --manifests");
+                "no manifests found in " + folder + ": run the demo from the project's root directory, or use --manifests DIR");
     }
 }

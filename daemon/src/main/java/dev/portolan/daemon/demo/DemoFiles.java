@@ -10,13 +10,15 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** The demo's own temporary folder; closing removes it with everything in it. */
+/**
+ * The layout of the demo's temporary directory. Closing it deletes the directory recursively.
+ */
 record DemoFiles(Path root) implements AutoCloseable {
     static DemoFiles create() {
         try {
             return new DemoFiles(Files.createTempDirectory("portolan-demo-"));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create a temporary folder", e);
+            throw new UncheckedIOException("cannot create a temporary directory", e);
         }
     }
 
@@ -36,7 +38,9 @@ record DemoFiles(Path root) implements AutoCloseable {
         return root.resolve("node-" + (index + 1));
     }
 
-    /** What the node of this index serves names by. */
+    /**
+ * Returns the Corefile of the control node with this zero-based index.
+ */
     Path corefile(int index) {
         return root.resolve("Corefile-" + (index + 1));
     }

@@ -31,8 +31,7 @@ import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 
 /**
- * The demo's control nodes, in this process: the first on the well-known ports, the others on free
- * ones.
+ * The launcher of the demo's in-process control nodes. The first node can use the default ports; the others use ephemeral ports.
  */
 final class DemoNodes {
     private static final String LOOPBACK = "127.0.0.1";
@@ -42,7 +41,9 @@ final class DemoNodes {
 
     private static final int DNS = 1053;
 
-    /** Short, so that a member that comes back can be watched. */
+    /**
+ * A short DNS ramp-up, so that the user can watch a recovered member regain its traffic.
+ */
     private static final Duration SLOW_START = Duration.ofSeconds(10);
 
     private final DemoFiles files;
@@ -55,10 +56,11 @@ final class DemoNodes {
     private final RandomGenerator random;
 
     /**
-     * @param names further addresses for the API's certificate
-     * @param near the member nearest to the control cluster
-     * @param wellKnownPorts whether the first node takes 8443, 8444 and 1053, or free ones
-     */
+ * Creates a launcher.
+ * @param names additional addresses for the API server's certificate
+ * @param near the member nearest to the control cluster
+ * @param wellKnownPorts true if the first node listens on 8443, 8444 and 1053 instead of ephemeral ports
+ */
     DemoNodes(
             DemoFiles files,
             Vertx vertx,
@@ -78,11 +80,14 @@ final class DemoNodes {
         this.random = random;
     }
 
-    /** Starts {@code count} nodes side by side; they are {@code lifecycle}'s to close. */
+    /**
+ * Starts {@code count} nodes concurrently and registers them with {@code lifecycle}, which closes them.
+ */
     List<PortolanNode> start(int count, Lifecycle lifecycle)
             throws IOException, InterruptedException {
         List<PortolanConfig.Peer> peers = peers(count);
-        // Nodes that start side by side would each make an authority of their own.
+        // Create the encryption key and the certificate authority first; nodes that start
+        // concurrently would each generate their own.
         NodeKeys.createForNewCluster(config(0, peers));
         var _ = CertificateAuthority.in(files.pki(), "portolan", clock);
         List<Future<PortolanNode>> starting = new ArrayList<>();
@@ -103,7 +108,7 @@ final class DemoNodes {
             if (e.getCause() instanceof IOException io) {
                 throw io;
             }
-            throw new IllegalStateException("a control node does not start", e.getCause());
+            throw new IllegalStateException("a control node failed to start", e.getCause());
         }
         return nodes;
     }
@@ -118,9 +123,8 @@ final class DemoNodes {
     }
 
     /**
-     * The built-in one, and what is worth watching: full members are left out, and answers say why.
-     * Whoever watches can change it while it is served.
-     */
+ * Writes a node's Corefile. It extends the built-in one with {@code spill}, which omits full members, {@code why}, which explains answers, and {@code reload}, so that the user can edit it while the demo runs.
+ */
     private Path corefile(int index, boolean wellKnown) {
         Path file = files.corefile(index);
         try {

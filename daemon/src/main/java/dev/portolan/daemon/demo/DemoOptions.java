@@ -3,16 +3,15 @@ package dev.portolan.daemon.demo;
 import java.nio.file.Path;
 
 /**
- * How the demo is to be.
- *
- * @param nodes of the control cluster: 1 or 3
- * @param story whether the outage plays by itself
- * @param manifests the folder with what is applied
+ * The options of {@code portolan demo}.
+ * @param nodes the number of control nodes, 1 or 3
+ * @param story true to run the scripted outage and exit
+ * @param manifests the directory of manifests to apply
  */
 public record DemoOptions(int nodes, boolean story, Path manifests) {
     public DemoOptions {
         if (nodes != 1 && nodes != 3) {
-            throw new IllegalArgumentException("the demo has 1 or 3 control nodes, not " + nodes);
+            throw new IllegalArgumentException("--nodes must be 1 or 3, not " + nodes);
         }
     }
 }

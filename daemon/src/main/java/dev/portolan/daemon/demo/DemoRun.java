@@ -23,24 +23,25 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
-/** {@code portolan demo} from its first line to its last. */
+/**
+ * The top-level flow of {@code portolan demo} and its terminal output.
+ */
 public final class DemoRun {
     private static final Duration ANSWERS_FOLLOW = Duration.ofSeconds(5);
 
     private DemoRun() {}
 
     /**
-     * Starts the demo, shows it, and then plays the story or waits to be interrupted.
-     *
-     * @return false where a check of the story failed
-     */
+ * Starts the demo and prints its placements. Then runs the scripted outage, or accepts fault commands until interrupted.
+ * @return false if a check of the scripted outage failed
+ */
     public static boolean run(DemoOptions options, PrintWriter out, InstantSource clock)
             throws IOException, InterruptedException {
         if (!Files.isDirectory(options.manifests())) {
             throw Demo.noManifests(options.manifests());
         }
         DemoFiles files = DemoFiles.create();
-        // Before anything logs: the terminal is for the story.
+        // Redirect the log before any logger is created, to keep it off the terminal.
         System.setProperty("portolan.log.to", "FILE");
         System.setProperty("portolan.log.file", files.log().toString());
         Narrator narrator = new Narrator(out, clock);
@@ -62,7 +63,9 @@ public final class DemoRun {
         }
     }
 
-    /** Carries out what is typed; without a terminal, waits to be interrupted. */
+    /**
+ * Executes commands from standard input. At the end of the input, blocks until interrupted.
+ */
     private static void listen(Plug plug, Narrator narrator)
             throws IOException, InterruptedException {
         BufferedReader in =
@@ -76,7 +79,7 @@ public final class DemoRun {
     }
 
     private static void show(Demo demo, Narrator narrator) throws InterruptedException {
-        narrator.chapter("Where everything went");
+        narrator.chapter("Placements");
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("WORKLOAD", "CLUSTERS", "WHY"));
         demo.federation()
@@ -92,7 +95,7 @@ public final class DemoRun {
         narrator.show(ExplainReport.table(rows));
         Optional<Placement> frontend = demo.federation().placement("frontend-deployment");
         if (frontend.isPresent()) {
-            narrator.chapter("Why the frontend is where it is");
+            narrator.chapter("The scheduler's decision for the frontend");
             narrator.show(explain(demo, frontend.get(), narrator));
         }
     }
@@ -105,13 +108,13 @@ public final class DemoRun {
                     Preview.then(demo.placing(), placement, Revision.ZERO),
                     Optional.of(Preview.now(demo.placing(), placement)));
         } catch (ClientException e) {
-            narrator.show("only the foremost clusters are shown: " + e.getMessage());
+            narrator.show("only the top-ranked clusters are shown: " + e.getMessage());
             return ExplainReport.of(placement, Optional.empty(), Optional.empty());
         }
     }
 
     private static void suggest(Demo demo, Narrator narrator) {
-        narrator.chapter("Try it, in another terminal");
+        narrator.chapter("Try these commands in another terminal");
         int dns = demo.dnsAddress().getPort();
         narrator.show(
                 """
@@ -124,7 +127,7 @@ public final class DemoRun {
                 ./portolan place -f deploy/demo/workload.yaml --dry-run
                 dig @127.0.0.1 -p %d frontend.boutique.svc.clusterset.local
                 dig @127.0.0.1 -p %d -t SRV _http._tcp.frontend.boutique.svc.clusterset.local
-                dig @127.0.0.1 -p %d -b %s frontend.boutique.svc.clusterset.local    # as a pod of %s asks
+                dig @127.0.0.1 -p %d -b %s frontend.boutique.svc.clusterset.local    # as a pod in %s
                 dig @127.0.0.1 -p %d +short -t TXT _why.frontend.boutique.svc.clusterset.local
                 """
                         .formatted(
@@ -136,8 +139,6 @@ public final class DemoRun {
                                 demo.fleet().members().getLast().name(),
                                 dns));
         narrator.say(
-                "ready; the log is "
-                        + demo.files().log()
-                        + "; Ctrl-C ends the demo and removes everything");
+                "ready; logging to " + demo.files().log() + "; Ctrl-C ends the demo and deletes its files");
     }
 }

@@ -12,7 +12,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What the demo asks the control cluster, through its public API as any user would. */
+/**
+ * The demo's read-only view of the members and the sample shop. It uses only the control cluster's public API.
+ */
 final class Federation {
     static final Namespace SHOP = Namespace.of("boutique");
     private static final String VERSION = "v1alpha1";
@@ -53,7 +55,9 @@ final class Federation {
                 .map(ProtectedApplication::read);
     }
 
-    /** The newest event about the database whose reason begins so, in the system's own words. */
+    /**
+ * Returns the reason and message of the latest ProtectedApplication event whose reason has this prefix.
+ */
     String told(String reason) {
         return client.list(ControlClient.path(ResourceType.EVENTS, "v1", SHOP, "")).stream()
                 .filter(event ->
@@ -61,10 +65,12 @@ final class Federation {
                                 && event.text("reason").startsWith(reason))
                 .max(Comparator.comparing(event -> event.text("lastTimestamp")))
                 .map(event -> event.text("reason") + ": " + event.text("message"))
-                .orElse("no event tells why");
+                .orElse("no matching event was recorded");
     }
 
-    /** How much of the shop runs where it was decided to. */
+    /**
+ * Counts the shop's replicas that are ready on their assigned clusters.
+ */
     Readiness readiness() {
         return Readiness.of(placements());
     }

@@ -11,8 +11,7 @@ import java.net.Socket;
 import java.time.Duration;
 
 /**
- * A volume agent's connections in and out of a simulated member, through the simulated network. Its
- * listener keeps its port over restarts of the member, so that others find it again.
+ * The sockets of a volume agent in a simulated member, routed through the simulated network. The listener keeps its port when the member restarts, so that peers can reconnect.
  */
 final class MemberNetwork implements AgentNetwork {
     private static final int RECEIVER_PORT = 7070;
@@ -21,8 +20,8 @@ final class MemberNetwork implements AgentNetwork {
     private final SimulatedCluster member;
     private final InetAddress address;
 
-    private int listening; // guarded by this; 0 before the first time
-    private int advertised; // guarded by this; 0 before the first time
+    private int listening; // guarded by this; 0 until first bound
+    private int advertised; // guarded by this; 0 until first exposed
 
     MemberNetwork(SimulatedCluster member, InetAddress address) {
         this.member = member;

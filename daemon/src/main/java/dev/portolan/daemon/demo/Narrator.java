@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
 
-/** Tells what happens, each line with the seconds since the start. Safe for use by many threads. */
+/**
+ * The demo's terminal output: headings, timestamped steps and indented details. Thread-safe.
+ */
 final class Narrator {
     private final PrintWriter out;
     private final InstantSource clock;
@@ -18,7 +20,9 @@ final class Narrator {
         this.start = clock.instant();
     }
 
-    /** A line with its time. */
+    /**
+ * Prints a line prefixed with the seconds since the demo started.
+ */
     void say(String text) {
         synchronized (out) {
             out.printf(Locale.ROOT, "%7.2fs  %s%n", sinceStart(), text);
@@ -26,7 +30,9 @@ final class Narrator {
         }
     }
 
-    /** Text as it is, under the line before. */
+    /**
+ * Prints text without a timestamp, indented under the previous step.
+ */
     void show(String text) {
         synchronized (out) {
             text.lines().forEach(line -> out.println("          " + line));
@@ -34,7 +40,6 @@ final class Narrator {
         }
     }
 
-    /** A headline. */
     void chapter(String title) {
         synchronized (out) {
             out.printf("%n== %s%n", title);

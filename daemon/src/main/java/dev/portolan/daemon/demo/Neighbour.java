@@ -8,14 +8,15 @@ import dev.portolan.model.resource.ResourceType;
 import dev.portolan.simulator.SimulatedCluster;
 
 /**
- * Somebody else who uses a member: their batch job takes all the room that is left, without the
- * federation being asked. It goes through the member's own API, as {@code kubectl} there would.
+ * A demo workload that uses up a member cluster's free capacity. It is applied directly to the member's API server, so the federation does not manage it.
  */
 final class Neighbour {
     private static final String JOB = "render-farm";
     private static final Namespace NAMESPACE = Namespace.of("default");
 
-    /** More than fits; what does not fit waits. */
+    /**
+ * A Deployment that requests more than a member can hold. The excess pods stay pending.
+ */
     private static final String WORK =
             """
             apiVersion: apps/v1
@@ -42,13 +43,15 @@ final class Neighbour {
         }
     }
 
-    /** Also where it never moved in. */
+    /**
+ * Deletes the workload, if it exists.
+ */
     static void leaves(SimulatedCluster member) {
         try (ControlClient client = client(member)) {
             String path = ControlClient.path(ResourceType.DEPLOYMENTS, "v1", NAMESPACE, JOB);
             ControlClient.Answer answer = client.send("DELETE", path, "application/json", "");
             if (answer.status() != 404) {
-                var _ = ControlClient.require(answer, "the end of " + JOB);
+                var _ = ControlClient.require(answer, "delete " + JOB);
             }
         }
     }

@@ -6,7 +6,9 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Waits for something to become true, with a deadline. */
+/**
+ * A poller with which the demo waits for a condition, up to a timeout.
+ */
 final class Patience {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -16,7 +18,9 @@ final class Patience {
         this.clock = clock;
     }
 
-    /** The first value that {@code look} finds, or nothing when time is up. */
+    /**
+ * Polls until the supplier yields a value, and returns it; empty on timeout.
+ */
     <T> Optional<T> await(Duration limit, Supplier<Optional<T>> look) throws InterruptedException {
         Instant deadline = clock.instant().plus(limit);
         while (true) {
@@ -28,7 +32,9 @@ final class Patience {
         }
     }
 
-    /** Whether {@code condition} became true in time. */
+    /**
+ * Returns true if {@code condition} became true before the timeout.
+ */
     boolean until(Duration limit, Supplier<Boolean> condition) throws InterruptedException {
         return await(limit, () -> condition.get() ? Optional.of(true) : Optional.<Boolean>empty())
                 .isPresent();

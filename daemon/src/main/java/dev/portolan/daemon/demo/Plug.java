@@ -9,15 +9,17 @@ import dev.portolan.simulator.network.CutMode;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What somebody who watches the demo can do to the members, a line of text each. */
+/**
+ * The interpreter of the commands that a user types into the running demo to inject faults into member clusters.
+ */
 final class Plug {
     static final String COMMANDS =
             """
-            kill MEMBER              power off; restart MEMBER brings it back
-            pause MEMBER             everything in it stands still; resume MEMBER wakes it
-            cut MEMBER               no packet goes in or out; restore MEMBER heals it
-            delay MEMBER MEMBER MS   another round trip between the two
-            fill MEMBER              somebody else's work takes the room that is left; empty MEMBER ends it
+            kill MEMBER              power it off (undo: restart MEMBER)
+            pause MEMBER             freeze all its processes (undo: resume MEMBER)
+            cut MEMBER               drop all its network traffic (undo: restore MEMBER)
+            delay MEMBER MEMBER MS   set the round-trip time between two members
+            fill MEMBER              use up its free capacity (undo: empty MEMBER)
             """;
 
     private final SimulatedFleet fleet;
@@ -26,7 +28,9 @@ final class Plug {
         this.fleet = fleet;
     }
 
-    /** Carries a line out; what happened, or what would have been right. */
+    /**
+ * Executes one command, and returns a confirmation, an error message or the usage text.
+ */
     String pull(String line) throws InterruptedException {
         String[] words = line.strip().split("\\s+");
         try {
@@ -66,9 +70,6 @@ final class Plug {
 
     private String usage() {
         List<String> names = fleet.members().stream().map(member -> member.name().value()).toList();
-        return "write one of:\n"
-                + COMMANDS
-                + "members: "
-                + names.stream().collect(Collectors.joining(", "));
+        return "available commands:\n" + COMMANDS + "members: " + names.stream().collect(Collectors.joining(", "));
     }
 }

@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How much of what was asked for runs where it was decided to.
- *
- * @param ready ready replicas, of each cluster at most as many as it was given
- * @param wanted replicas asked for
- * @param leaving ready replicas beyond that: a move ends them once the new ones are ready
+ * The ready and desired replica counts of a set of placements, which show when the demo's shop is up.
+ * @param ready the ready replicas, counting no more in a cluster than are assigned to it
+ * @param wanted the desired replicas
+ * @param leaving the ready replicas beyond a cluster's assignment; a move deletes them once their replacements are ready
  */
 record Readiness(int ready, int wanted, int leaving) {
     static Readiness of(List<Placement> placements) {
@@ -53,6 +52,6 @@ record Readiness(int ready, int wanted, int leaving) {
         String text = ready + " of " + wanted + " replicas are ready";
         return leaving == 0
                 ? text
-                : text + "; " + leaving + " more still run where they were moved away from";
+                : text + "; " + leaving + " more still run on their previous clusters";
     }
 }

@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The simulated fleet and the running resolver as the story's world. */
+/**
+ * The {@link StoryWorld} of the demo, backed by the simulated member clusters and a running DNS server.
+ */
 final class SimulatedWorld implements StoryWorld {
     private static final String CLAIM = "data-orders-0";
     private static final Duration ANSWER = Duration.ofSeconds(2);
@@ -116,9 +118,9 @@ final class SimulatedWorld implements StoryWorld {
             Record question = Record.newRecord(Name.fromString(name, Name.root), type, DClass.IN);
             return resolver.send(Message.newQuery(question)).getSection(Section.ANSWER);
         } catch (TextParseException e) {
-            throw new IllegalArgumentException(name + " is not a name", e);
+            throw new IllegalArgumentException(name + " is not a valid domain name", e);
         } catch (IOException e) {
-            throw new UncheckedIOException("no answer from the resolver at " + dns, e);
+            throw new UncheckedIOException("no response from the DNS server at " + dns, e);
         }
     }
 
@@ -144,7 +146,7 @@ final class SimulatedWorld implements StoryWorld {
         }
         try {
             String text = Files.readString(file);
-            // A line that is being written is not there yet.
+            // Ignore a partially written last line.
             return JournalCheck.of(text.substring(0, text.lastIndexOf('\n') + 1).lines().toList());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the journal of " + member, e);

@@ -17,9 +17,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What happens to the shop, played by itself: names follow the network ({@link AnswerOrder}); the
- * cluster with the database's primary loses power, comes back, and is then paused and woken. Every
- * claim is checked against the public API, the resolver and the bytes on disk.
+ * The scripted outage of {@code portolan demo --story}. After the DNS checks of {@link AnswerOrder}, the cluster with the database's primary loses power (failover), returns (failback), and is then paused and resumed (fencing). Every step is verified through the public API, DNS queries and the data on disk.
  */
 final class Story {
     private static final String FRONTEND = "frontend.boutique.svc.clusterset.local";
@@ -38,8 +36,9 @@ final class Story {
     private final Duration answersFollow;
 
     /**
-     * @param answersFollow how soon names follow what happens in the network
-     */
+ * Creates the story.
+ * @param answersFollow the time within which DNS answers must reflect a change
+ */
     Story(
             Federation federation,
             StoryWorld world,
@@ -55,10 +54,14 @@ final class Story {
         this.clock = clock;
     }
 
-    /** Who writes the database, since which epoch. */
+    /**
+ * The member that may write the database's volume, and its fencing epoch.
+ */
     private record Owner(ClusterName member, Epoch epoch) {}
 
-    /** Plays everything; returns whether every check held. */
+    /**
+ * Runs all steps, and returns true if every check passed.
+ */
     boolean play() throws InterruptedException {
         namesFollow();
         Optional<Owner> first = beforeTheOutage();
@@ -71,7 +74,7 @@ final class Story {
                 }
             }
         }
-        narrator.chapter("The end: " + checks.summary());
+        narrator.chapter("Result: " + checks.summary());
         return checks.allHeld();
     }
 
@@ -95,34 +98,29 @@ final class Story {
     private Optional<Owner> beforeTheOutage() throws InterruptedException {
         narrator.chapter("Before the outage");
         Optional<Owner> owner = patience.await(REPLICATED, () -> owner().filter(o -> hasCopy()));
-        checks.that(owner.isPresent(), "the database has a primary and a complete copy elsewhere");
+        checks.that(owner.isPresent(), "the database has a primary and a complete replica in another cluster");
         owner.ifPresent(o -> {
-            narrator.say("the database is written in " + o.member() + " under epoch " + o.epoch());
+            narrator.say("the database's primary is " + o.member() + ", in epoch " + o.epoch());
             narrator.show(copies());
             narrator.say(FRONTEND + " → " + world.resolve(FRONTEND));
-            checks.that(leadsTo(o.member()), "names lead there as well");
+            checks.that(leadsTo(o.member()), "DNS answers include that cluster");
         });
         return owner;
     }
 
     private Optional<Owner> powerCut(Owner before) throws InterruptedException {
         ClusterName lost = before.member();
-        narrator.chapter("Power cut in " + lost);
+        narrator.chapter("Power failure in " + lost);
         List<String> answers = world.resolve(FRONTEND);
         world.kill(lost);
         Instant cut = clock.instant();
         narrator.say("power is off");
         checks.that(
                 patience.until(DETECTED, () -> !federation.isReady(lost)),
-                lost + " is seen to be gone" + after(cut));
+                lost + " is no longer Ready" + after(cut));
         checks.that(
                 patience.until(MOVED, () -> !leadsTo(lost)),
-                "names no longer lead there"
-                        + after(cut)
-                        + ": "
-                        + answers
-                        + " → "
-                        + world.resolve(FRONTEND));
+                "DNS answers omit it" + after(cut) + ": " + answers + " → " + world.resolve(FRONTEND));
         Optional<Owner> after =
                 patience.await(MOVED, () -> owner().filter(o -> !o.member().equals(lost)));
         checks.that(after.isPresent(), "the database has a new primary" + after(cut));
@@ -130,16 +128,18 @@ final class Story {
                 patience.until(
                         MOVED,
                         () -> federation.placements().stream().noneMatch(p -> isOn(p, lost))),
-                "every workload has been decided away from it" + after(cut));
+                "all its workloads are rescheduled" + after(cut));
         federation.placements().forEach(placement -> narrator.show(line(placement)));
         checks.that(
                 patience.until(MOVED, () -> federation.readiness().isComplete()),
-                "the shop is whole again" + after(cut) + ": " + federation.readiness().describe());
+                "the shop has recovered" + after(cut) + ": " + federation.readiness().describe());
         after.ifPresent(owner -> compareJournals(before, owner));
         return after;
     }
 
-    /** What the new primary started from must be, to the byte, what the old one wrote. */
+    /**
+ * Checks that the new primary started from an exact prefix of the old primary's journal.
+ */
     private void compareJournals(Owner before, Owner after) {
         JournalCheck old = world.journal(before.member());
         JournalCheck now = world.journal(after.member());
@@ -151,20 +151,13 @@ final class Story {
                         List.of());
         checks.that(
                 kept.lastSequence() > 0 && old.continues(kept),
-                "the copy's journal is the primary's, line for line");
+                "the replicated journal matches the old primary's, line for line");
         narrator.say(
-                "        "
-                        + kept.lastSequence()
-                        + " lines kept; "
-                        + (old.lastSequence() - kept.lastSequence())
-                        + " were written after the last complete copy");
+                "        " + kept.lastSequence() + " lines were replicated; " + (old.lastSequence() - kept.lastSequence()) + " were written after the last complete snapshot");
         narrator.say("        " + federation.told("Failover"));
         checks.that(
                 now.lastSequence() > kept.lastSequence() && now.isSound(),
-                after.member()
-                        + " goes on writing it, without a gap, under epoch "
-                        + after.epoch()
-                        + told(now.problems()));
+                after.member() + " continues the journal without a gap, in epoch " + after.epoch() + told(now.problems()));
     }
 
     private Optional<Owner> powerReturns(Owner before, Owner during) throws InterruptedException {
@@ -177,13 +170,13 @@ final class Story {
                 home + " is Ready" + after(back));
         Optional<Owner> after =
                 patience.await(RETURNED, () -> owner().filter(o -> o.member().equals(home)));
-        checks.that(after.isPresent(), "the database is home again" + after(back));
+        checks.that(after.isPresent(), "the database has failed back" + after(back));
         if (after.isEmpty()) {
             return after;
         }
         checks.that(
                 after.get().epoch().compareTo(during.epoch()) > 0,
-                "under a new epoch, " + after.get().epoch());
+                "the epoch has advanced to " + after.get().epoch());
         narrator.say("        " + federation.told("Failback"));
         JournalCheck left = world.journal(during.member());
         checks.that(
@@ -193,53 +186,47 @@ final class Story {
                             JournalCheck now = world.journal(home);
                             return now.lastSequence() > left.lastSequence() && now.continues(left);
                         }),
-                "not a line is missing: all "
-                        + left.lastSequence()
-                        + " of "
-                        + during.member()
-                        + " are there, and more");
+                "no data is lost: all " + left.lastSequence() + " lines from " + during.member() + " are present, and writes continue");
         checks.that(
                 world.journal(home).isSound(),
-                "the journal is whole" + told(world.journal(home).problems()));
+                "the journal is intact" + told(world.journal(home).problems()));
         checks.that(
                 patience.until(RETURNED, () -> leadsTo(home)),
-                "names lead there again" + after(back) + ": " + world.resolve(FRONTEND));
+                "DNS answers include the cluster again" + after(back) + ": " + world.resolve(FRONTEND));
         return after;
     }
 
     private void pausedPrimary(Owner before) throws InterruptedException {
         ClusterName asleep = before.member();
-        narrator.chapter(asleep + " is paused while it writes");
+        narrator.chapter(asleep + " is paused while it is the primary");
         checks.that(
                 patience.until(REPLICATED, () -> hasCopy()),
-                "the database has a complete copy elsewhere");
+                "the database has a complete replica in another cluster");
         world.pause(asleep);
         Instant paused = clock.instant();
         long written = world.journal(asleep).lastSequence();
-        narrator.say("it stands still, " + written + " lines into its journal");
+        narrator.say("the cluster is frozen at journal line " + written);
         Optional<Owner> after =
                 patience.await(MOVED, () -> owner().filter(o -> !o.member().equals(asleep)));
         checks.that(after.isPresent(), "the database has a new primary" + after(paused));
         if (after.isEmpty()) {
             return;
         }
-        narrator.say(after.get().member() + " writes under epoch " + after.get().epoch());
+        narrator.say(after.get().member() + " is the primary in epoch " + after.get().epoch());
         narrator.say("        " + federation.told("Failover"));
         long denied = world.deniedWrites(asleep);
         world.resume(asleep);
-        narrator.say(asleep + " wakes up and believes that it is still the primary");
+        narrator.say(asleep + " resumes and still acts as the primary");
         checks.that(
                 patience.until(AWAKE, () -> world.deniedWrites(asleep) > denied),
-                "it tries to write and is refused ("
-                        + (world.deniedWrites(asleep) - denied)
-                        + " times so far)");
+                "its writes are fenced (" + (world.deniedWrites(asleep) - denied) + " rejected so far)");
         List<JournalLine> stale = world.journal(asleep).acceptedAfter(before.epoch(), paused);
         checks.that(
                 stale.isEmpty() && world.journal(asleep).lastSequence() == written,
-                "not a byte was accepted there under epoch " + before.epoch() + told(stale));
+                "no further write was accepted in the old epoch " + before.epoch() + told(stale));
         JournalCheck journal = world.journal(after.get().member());
         checks.that(
-                journal.isSound(), "the new primary's journal is whole" + told(journal.problems()));
+                journal.isSound(), "the new primary's journal is intact" + told(journal.problems()));
     }
 
     private Optional<Owner> owner() {
@@ -268,12 +255,7 @@ final class Story {
     }
 
     private static String copy(ProtectedApplication.Replica replica) {
-        return "copy in "
-                + replica.member()
-                + ": generation "
-                + replica.generation()
-                + ", "
-                + replica.lagSeconds().map(lag -> lag + " s behind").orElse("age unknown");
+        return "replica in " + replica.member() + ": generation " + replica.generation() + ", " + replica.lagSeconds().map(lag -> lag + " s behind").orElse("lag unknown");
     }
 
     private static boolean isOn(Placement placement, ClusterName member) {

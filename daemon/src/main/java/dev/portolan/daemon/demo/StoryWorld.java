@@ -7,56 +7,78 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the story does to the world and sees of it from outside: faults, names, and the bytes in a
- * member's volume.
+ * The operations that the demo's scripted outage needs outside the control cluster's API: injecting faults, querying DNS, and reading a member's volume.
  */
 interface StoryWorld {
-    /** Power off: the API, the agent and the pods are gone; disks stay. */
+    /**
+ * Powers a member off. Its API server, agent and pods stop; its disks are preserved.
+ */
     void kill(ClusterName member) throws InterruptedException;
 
-    /** Power on again after {@link #kill}. */
+    /**
+ * Powers a member on after {@link #kill}.
+ */
     void restart(ClusterName member);
 
-    /** Everything in the member stands still, as after SIGSTOP; its clocks go on. */
+    /**
+ * Freezes every process in a member, like SIGSTOP. Its clocks keep running.
+ */
     void pause(ClusterName member) throws InterruptedException;
 
     void resume(ClusterName member);
 
-    /** Another round trip between two members; both directions. */
+    /**
+ * Sets the round-trip time between two members, in both directions.
+ */
     void delay(ClusterName one, ClusterName other, double millis);
 
-    /** The round trip between two members as it is, in milliseconds. */
+    /**
+ * Returns the simulated round-trip time between two members.
+ */
     double roundTrip(ClusterName one, ClusterName other);
 
-    /** Work that is not the federation's takes all the room that a member has left. */
+    /**
+ * Uses up a member's free capacity with a workload that the federation does not manage.
+ */
     void fill(ClusterName member);
 
-    /** Ends what {@link #fill} began. */
+    /**
+ * Deletes the workload that {@link #fill} created.
+ */
     void empty(ClusterName member);
 
     /**
-     * The addresses that the resolver gives for a name to a client outside the members, in their
-     * order.
-     */
+ * Resolves a name as a client outside all members. Returns the addresses in answer order.
+ */
     List<String> resolve(String name);
 
-    /** The same for a client inside a member. */
+    /**
+ * Resolves a name as a client inside a member. Returns the addresses in answer order.
+ */
     List<String> resolve(String name, ClusterName client);
 
-    /** Why a client inside a member gets the answer that it gets: a line for each candidate. */
+    /**
+ * Returns the DNS server's explanation of its answer to a client inside a member, with one line per candidate.
+ */
     String why(String name, ClusterName client);
 
-    /** The member that an address of an answer leads into. */
+    /**
+ * Returns the member whose address range contains the address.
+ */
     Optional<ClusterName> owner(String address);
 
-    /** Whether an address of an answer leads into a member. */
+    /**
+ * Returns true if the member's address range contains the address.
+ */
     boolean leadsTo(ClusterName member, String address);
 
     /**
-     * The database's journal as it is on a member's disk now; without lines where there is none.
-     */
+ * Reads the database's journal from a member's disk. A missing file yields an empty journal.
+ */
     JournalCheck journal(ClusterName member);
 
-    /** How many writes the member's gate has refused so far. */
+    /**
+ * Returns the number of volume writes that fencing has rejected in a member.
+ */
     long deniedWrites(ClusterName member);
 }

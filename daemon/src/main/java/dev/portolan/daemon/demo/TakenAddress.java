@@ -5,11 +5,15 @@ import dev.portolan.daemon.client.ClientException;
 import java.net.BindException;
 import java.util.Optional;
 
-/** Finds out whether a demo has failed because another program has one of its addresses. */
+/**
+ * The translation of a {@link BindException} during the demo's startup into an error for the user.
+ */
 final class TakenAddress {
     private TakenAddress() {}
 
-    /** What to tell the one who started it; empty where something else is wrong. */
+    /**
+ * Returns an error with the address and a remedy; empty if the failure was not caused by a failed bind.
+ */
     static Optional<ClientException> behind(Throwable failure) {
         String where = "";
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -17,9 +21,7 @@ final class TakenAddress {
             if (cause instanceof BindException) {
                 return Optional.of(
                         new ClientException(
-                                (where.isEmpty() ? message : where)
-                                        + "; the demo's addresses are fixed: if another demo runs,"
-                                        + " end it first"));
+                                (where.isEmpty() ? message : where) + "; the demo uses fixed addresses: if another demo is running, stop it first"));
             }
             if (message.startsWith("cannot listen")) {
                 where = message;

@@ -21,8 +21,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * The volume agent, as a program inside a simulated member: holds the gate of its volumes and moves
- * their generations.
+ * An adapter that runs the real volume agent inside a simulated cluster. The agent fences writes to the cluster's volumes and replicates their snapshots.
  */
 final class VolumeProgram implements MemberProgram {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -36,7 +35,9 @@ final class VolumeProgram implements MemberProgram {
 
     private record Running(VolumeAgent agent, HttpAgentApi member, HttpLeaseApi leases) {}
 
-    /** How a member's agent reaches the control cluster. */
+    /**
+ * The URL and credentials with which the agent reaches the control cluster.
+ */
     record ControlAccess(URI url, String authority, String token) {
         @Override
         public String toString() {
@@ -45,8 +46,9 @@ final class VolumeProgram implements MemberProgram {
     }
 
     /**
-     * @param data where the agent keeps epochs and generations; survives a loss of power
-     */
+ * Creates the program.
+ * @param data the directory for the agent's epochs and snapshot generations; it survives a simulated power failure
+ */
     VolumeProgram(
             ControlAccess control, Path data, VolumeAgentOptions options, InstantSource clock) {
         this.control = control;

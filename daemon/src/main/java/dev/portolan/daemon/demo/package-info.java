@@ -1,6 +1,5 @@
 /**
- * A whole federation in one process to look at: control nodes, simulated members, a shop, and an
- * outage that plays by itself.
+ * The implementation of {@code portolan demo}: control nodes, simulated member clusters and a sample shop in one process, with a scripted outage.
  */
 @NullMarked
 package dev.portolan.daemon.demo;

@@ -10,11 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Explains why a member's agent is not running. */
+/**
+ * A check of the agent's Deployment in a member cluster, which explains why the agent is not running.
+ */
 final class AgentRollout {
     private AgentRollout() {}
 
-    /** Returns the obstacle in the cluster's own words; empty once the rollout is complete. */
+    /**
+ * Returns the reason why the rollout is incomplete, from the Deployment's or pods' status; empty once it is complete.
+ */
     static Optional<String> obstacle(ClusterClient cluster) {
         Optional<Document> deployment = cluster.get(MemberManifests.AGENT);
         if (deployment.isEmpty()) {

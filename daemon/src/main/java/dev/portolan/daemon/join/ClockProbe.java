@@ -5,7 +5,9 @@ import dev.portolan.model.resource.Document;
 
 import java.time.Instant;
 
-/** Reads an API server's clock from the creation time of an object that a dry run never stores. */
+/**
+ * A request that reads an API server's clock: a dry-run create, whose response carries a {@code creationTimestamp}.
+ */
 final class ClockProbe {
     static final String PATH = "api/v1/namespaces/portolan-system/configmaps?dryRun=All";
     static final Document REQUEST =
@@ -19,6 +21,6 @@ final class ClockProbe {
     static Instant read(Document created) {
         return created.createdAt()
                 .orElseThrow(() ->
-                        new ClientException("the API server's answer has no creationTimestamp"));
+                        new ClientException("the API server's response has no creationTimestamp"));
     }
 }

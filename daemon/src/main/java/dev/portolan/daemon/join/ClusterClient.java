@@ -31,8 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The command line's access to one member cluster. Blocking and thread-safe. Every request throws
- * {@link MemberException} with the cluster's own words if it refuses or does not answer.
+ * The command line's client for one member cluster. Blocking and thread-safe. A request that is rejected or times out throws {@link MemberException} with the API server's message, if there is one.
  */
 public final class ClusterClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -77,12 +76,16 @@ public final class ClusterClient implements AutoCloseable {
         return connection;
     }
 
-    /** The API server's URL, without a trailing slash. */
+    /**
+ * Returns the API server's URL, without a trailing slash.
+ */
     String server() {
         return connection.client().getMasterUrl().toString().replaceAll("/+$", "");
     }
 
-    /** The kubeconfig's certificate authority, PEM; empty if it relies on the system's. */
+    /**
+ * Returns the kubeconfig's CA certificate as PEM; empty if it uses the system trust store.
+ */
     Optional<String> authority() {
         return Optional.ofNullable(connection.client().getConfiguration().getCaCertData())
                 .map(data -> new String(Base64.getMimeDecoder().decode(data), UTF_8));
@@ -126,7 +129,9 @@ public final class ClusterClient implements AutoCloseable {
         return send("POST " + path, "POST", path, "application/json", body);
     }
 
-    /** Deletes an object and its dependents. An absent object is no error. */
+    /**
+ * Deletes an object and its dependents. Does nothing if the object does not exist.
+ */
     void delete(ResourceKey key) {
         MemberApi.Answer answer =
                 connection

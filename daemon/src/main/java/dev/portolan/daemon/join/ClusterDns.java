@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes a member's CoreDNS forward {@code clusterset.local} to Portolan, and undoes that. */
+/**
+ * The change to a member's CoreDNS that forwards {@code clusterset.local} to Portolan. {@code join} applies it and {@code unjoin} reverts it.
+ */
 final class ClusterDns {
     private static final Namespace KUBE_SYSTEM = Namespace.of("kube-system");
     private static final ResourceKey MAIN =
@@ -31,7 +33,9 @@ final class ClusterDns {
         this.cluster = cluster;
     }
 
-    /** Returns the change as instructions for a person. */
+    /**
+ * Returns instructions for making the change manually.
+ */
     static String instructions(List<String> resolvers) {
         return "Add this server block to the Corefile of the cluster DNS (usually `kubectl -n"
                 + " kube-system edit configmap coredns`):\n"
@@ -41,7 +45,9 @@ final class ClusterDns {
                 + Json.tree(Map.of("clusterset.local", resolvers));
     }
 
-    /** Makes the change. Returns the reason if a person has to make it instead. */
+    /**
+ * Configures the forwarding. Returns empty on success, or the reason why the user must do it manually.
+ */
     Optional<String> forwardTo(List<String> resolvers) {
         try {
             Optional<Document> main =
@@ -55,8 +61,7 @@ final class ClusterDns {
                     .flatMap(found -> found.textMap("data").values().stream())
                     .anyMatch(CorefileEdit::servesZoneAlready)) {
                 return Optional.of(
-                        "its configuration already names clusterset.local; unless those lines lead"
-                                + " to Portolan, remove them");
+                        "its configuration already mentions clusterset.local; remove those lines unless they forward to Portolan");
             }
             String block = CorefileEdit.block(corefile, resolvers);
             if (CorefileEdit.importsCustomServers(corefile)) {
@@ -79,7 +84,9 @@ final class ClusterDns {
         }
     }
 
-    /** Removes the block, if it is there. */
+    /**
+ * Removes the forwarding server block, if present.
+ */
     void restore() {
         if (cluster.get(CUSTOM).filter(custom -> custom.has("data", CUSTOM_FILE)).isPresent()) {
             cluster.patch(CUSTOM, patch -> patch.withObject("/data").putNull(CUSTOM_FILE));
@@ -105,9 +112,8 @@ final class ClusterDns {
     }
 
     /**
-     * Restarts CoreDNS pod by pod if it has not seen this version of its ConfigMap. By itself it
-     * would take up to two minutes to reload a mounted ConfigMap.
-     */
+ * Triggers a rolling restart of CoreDNS unless it already runs with this version of its ConfigMap. Otherwise it would take up to two minutes to reload the mounted ConfigMap.
+ */
     private void rollOut(@Nullable String version) {
         String annotation = "portolan.dev/corefile-version";
         cluster.get(DEPLOYMENT)

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Adds and removes the server block that forwards {@code clusterset.local} to Portolan. Pure. */
+/**
+ * Text edits of a Corefile that add and remove the server block that forwards {@code clusterset.local} to Portolan.
+ */
 final class CorefileEdit {
     private static final String BEGIN = "# BEGIN portolan join";
     private static final String END = "# END portolan join";
@@ -46,7 +48,9 @@ final class CorefileEdit {
         return OWN_BLOCK.matcher(corefile).replaceAll("");
     }
 
-    /** Returns true if other lines name the zone. A second block for it would stop CoreDNS. */
+    /**
+ * Returns true if the zone appears outside the managed block. CoreDNS fails to start with two blocks for one zone.
+ */
     static boolean servesZoneAlready(String corefile) {
         return ZONE.matcher(without(corefile)).find();
     }

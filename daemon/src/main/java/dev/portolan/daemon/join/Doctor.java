@@ -12,9 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Runs the checks of {@code portolan doctor}. It changes nothing in any cluster. */
+/**
+ * The checks of {@code portolan doctor}. They change nothing in any cluster.
+ */
 public final class Doctor {
-    /** Kubernetes timestamps have whole seconds, and each reading takes a round trip. */
+    /**
+ * The tolerated skew. Kubernetes timestamps have a resolution of one second, and each reading takes a round trip.
+ */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(2);
 
     private static final int MAX_LISTED = 5;
@@ -29,8 +33,9 @@ public final class Doctor {
     }
 
     /**
-     * @param admin the member with the user's credentials; if empty, its stored ones are used
-     */
+ * Runs all checks for one member.
+ * @param admin a client with the user's credentials; if empty, the member's stored credentials are used
+ */
     public List<Finding> examine(MemberCluster member, Optional<ClusterClient> admin) {
         List<Finding> findings = new ArrayList<>(new StatusChecks(member, members).findings());
         String fix =
@@ -78,7 +83,9 @@ public final class Doctor {
                         Finding.joinAgain(member.name()));
     }
 
-    /** Compares a member's clock with readings of the control node's before and after it. */
+    /**
+ * Compares a member's clock with two readings of the control node's clock, taken before and after it.
+ */
     static Finding clock(Instant before, Instant member, Instant after) {
         boolean ahead = member.isAfter(after);
         Duration skew = ahead ? Duration.between(after, member) : Duration.between(member, before);

@@ -8,7 +8,9 @@ import dev.portolan.model.cluster.ClusterName;
  * @param fix the action that resolves the finding; empty if the check passed
  */
 public record Finding(String check, Result result, String message, String fix) {
-    /** Only {@link #FAILED} makes the command fail. */
+    /**
+ * The outcome of a check. Only {@link #FAILED} makes the command fail.
+ */
     public enum Result {
         OK,
         WARNING,

@@ -51,7 +51,9 @@ record Installation(
                 : chosenResolvers;
     }
 
-    /** Returns empty if no join has begun in the cluster. */
+    /**
+ * Reads the settings from a cluster; empty if no join has been started there.
+ */
     static Optional<Installation> in(ClusterClient cluster) {
         try {
             return cluster.get(KEY).map(Installation::read);

@@ -102,11 +102,10 @@ public final class Join {
     }
 
     /**
-     * Installs and registers the member, and waits until it is Ready with its agent.
-     *
-     * @param progress receives a line for each step
-     * @throws ClientException if the time runs out, with the last obstacle
-     */
+ * Installs the agent, registers the member, and waits until both are Ready.
+ * @param progress receives a line for each step
+ * @throws ClientException on timeout; the message says what is still pending
+ */
     public void run(Duration timeout, Consumer<String> progress) throws InterruptedException {
         progress.accept(
                 "found %s: region %s, zones %s, networks %s"
@@ -164,7 +163,9 @@ public final class Join {
         return objects;
     }
 
-    /** The user's own credentials are never stored. */
+    /**
+ * Sets up push mode by storing a new ServiceAccount token in the control cluster. The user's own credentials are never stored.
+ */
     private void storeToken() {
         MemberManifests.pullOnly().forEach(object -> cluster.delete(ClusterClient.keyOf(object)));
         cluster.delete(JoinToken.SECRET);
@@ -179,9 +180,8 @@ public final class Join {
     }
 
     /**
-     * A running agent restarts, since it reads its token and the control cluster's authority at the
-     * start.
-     */
+ * Sets up pull mode by giving the agent a join token. Restarts a running agent, because it reads the token and the control cluster's CA certificate only at startup.
+ */
     private void handOverJoinToken() {
         ResourceKey secret = MemberRegistry.secretOf(installation.member());
         if (!planner.staysInPullMode()) {

@@ -35,9 +35,7 @@ final class JoinAddresses {
             return controlNode(server.getHost(), server);
         }
         String remedy =
-                "cannot tell at which address the member reaches "
-                        + server
-                        + "; give it with --control-address";
+                "cannot determine the address at which the member reaches " + server + "; set it with --control-address";
         if (nodeAddresses.isEmpty()) {
             throw new ClientException(remedy);
         }

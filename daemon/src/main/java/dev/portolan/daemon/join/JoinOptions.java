@@ -32,16 +32,14 @@ public final class JoinOptions {
             names = "--endpoint",
             paramLabel = "URL",
             description =
-                    "The member's API server as the control nodes reach it (default: that of"
-                            + " --member-kubeconfig).")
+                    "The URL at which the control nodes reach the member's API server (default: from --member-kubeconfig).")
     Optional<String> endpoint = Optional.empty();
 
     @Option(
             names = "--control-address",
             paramLabel = "HOST[:PORT]",
             description =
-                    "A control node as the member reaches it; repeat it for each (default: the"
-                            + " server of --kubeconfig).")
+                    "The address at which the member reaches a control node; repeat it for each node (default: the server of --kubeconfig).")
     List<String> controlAddresses = new ArrayList<>();
 
     @Option(
@@ -62,7 +60,7 @@ public final class JoinOptions {
     @Option(
             names = "--provider",
             paramLabel = "NAME",
-            description = "The provider (default: from the nodes' providerID).")
+            description = "The cloud provider (default: from the nodes' providerID).")
     Optional<String> provider = Optional.empty();
 
     @Option(
@@ -82,7 +80,7 @@ public final class JoinOptions {
     @Option(
             names = "--pod-network",
             paramLabel = "NAME",
-            description = "Members with the same name reach each other's pod IPs directly.")
+            description = "The name of the member's pod network. Members in the same pod network reach each other's pod IPs directly.")
     Optional<String> podNetwork = Optional.empty();
 
     @Option(

@@ -18,9 +18,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Decides what a join writes, and refuses one that would damage a federation. Changes nothing. */
+/**
+ * The planning step of {@code portolan join}. It computes the objects to write, and rejects a join that would damage a federation. It changes nothing.
+ */
 final class JoinPlanner {
-    /** Every API server's certificate has this name. The agent picks the address. */
+    /**
+ * The endpoint of a member in pull mode. Every API server's certificate includes this name, and the agent chooses the actual address.
+ */
     private static final String IN_CLUSTER_ENDPOINT = "https://kubernetes.default.svc";
 
     /**
@@ -43,8 +47,9 @@ final class JoinPlanner {
     private final Optional<MemberCluster> existing;
 
     /**
-     * @throws ClientException if the cluster or the name is taken
-     */
+ * Creates a planner.
+ * @throws ClientException if the name belongs to another cluster, or the cluster has joined under another name or federation
+ */
     JoinPlanner(ClusterName name, JoinOptions options, Facts facts) {
         this.name = name;
         this.options = options;
@@ -168,6 +173,9 @@ final class JoinPlanner {
                 });
     }
 
+/**
+ * Returns the settings of an earlier join to this same federation.
+ */
     private Optional<Installation> previous() {
         return facts.installed().filter(earlier -> earlier.federation().equals(facts.federation()));
     }
@@ -195,7 +203,9 @@ final class JoinPlanner {
                         .orElse(facts.server());
     }
 
-    /** Many clusters have the same pod subnets, and a shared network identifies none of them. */
+    /**
+ * Returns the networks that identify the member's DNS clients. Detected networks that another member already has are omitted, because many clusters use the same pod subnets.
+ */
     private List<String> networks() {
         if (!options.networks.isEmpty()) {
             options.networks.forEach(JoinAddresses::requireNetwork);
@@ -207,7 +217,9 @@ final class JoinPlanner {
                 .toList();
     }
 
-    /** An option wins over the stored value, and that over the detected one. */
+    /**
+ * Returns the first value that is set: the option, the stored value, or the detected value.
+ */
     private Optional<String> choose(
             Optional<String> option, Function<MemberCluster.Spec, String> stored, String detected) {
         return Stream.of(

@@ -9,13 +9,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Waits for the effects of a join. */
+/**
+ * The last step of {@code portolan join}: waiting for the member, its agent and cross-cluster DNS to work.
+ */
 record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<String> progress) {
     private static final Duration DNS_TIMEOUT = Duration.ofSeconds(45);
 
     /**
-     * @throws ClientException unless the member is Ready with its agent in time
-     */
+ * Waits until the member and its agent are Ready.
+ * @throws ClientException on timeout
+ */
     void awaitAgent(Duration timeout) throws InterruptedException {
         Optional<String> obstacle =
                 Polling.until(
@@ -30,7 +33,9 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
         }
     }
 
-    /** Only warns, because a member without cross-cluster DNS still runs workloads. */
+    /**
+ * Waits until {@code clusterset.local} resolves in the member. A timeout is only a warning, because the member can run workloads without it.
+ */
     void awaitDns() throws InterruptedException {
         progress.accept(
                 Polling.until(this::dnsError, DNS_TIMEOUT, _ -> {})
@@ -53,7 +58,7 @@ record JoinReadiness(MemberRegistry registry, ClusterClient cluster, Consumer<St
         }
         return member.isAgentReady() && !member.status().kubernetesVersion().isEmpty()
                 ? Optional.empty()
-                : Optional.of("the first heartbeat and inventory are on their way");
+                : Optional.of("the first heartbeat and inventory have not arrived yet");
     }
 
     private Optional<String> dnsError() {

@@ -27,7 +27,7 @@ public final class ManifestYaml {
                 yaml.append(YAML.writeValueAsString(object.node()));
             }
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a JSON tree does not serialise", e);
+            throw new IllegalStateException("cannot serialise a manifest as YAML", e);
         }
         return yaml.toString();
     }

@@ -22,15 +22,19 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Removes a federation's traces from a cluster. Every step can be repeated. */
+/**
+ * The cleanup of {@code portolan unjoin}, which removes a federation's objects and agent from a cluster. Every step is idempotent.
+ */
 record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> progress) {
-    /** Deleting these would destroy data, or objects of others. */
+    /**
+ * Types whose deletion would destroy data, or objects that Portolan does not own.
+ */
     private static final Set<ResourceType> NEVER_DELETED =
             Set.of(ResourceType.VOLUME_CLAIMS, ResourceType.VOLUMES, TemplateTypes.DEFINITIONS);
 
     /**
-     * An object of these types in {@code portolan-system} is the user's, and keeps the namespace.
-     */
+ * Types that indicate the user's own objects in {@code portolan-system}. If any exist, the namespace is not deleted.
+ */
     private static final List<ResourceType> USER_TYPES =
             List.of(
                     ResourceType.DEPLOYMENTS,
@@ -55,8 +59,9 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
     }
 
     /**
-     * @param orphan true to keep the propagated objects as the cluster's own
-     */
+ * Deletes the propagated objects, and removes Portolan's labels and annotations from those that must stay.
+ * @param orphan true to keep all objects except those that Portolan derived itself
+ */
     void releaseObjects(boolean orphan) {
         int deleted = 0;
         int kept = 0;
@@ -113,7 +118,9 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
         progress.accept("restored CoreDNS, and removed " + unused);
     }
 
-    /** A StatefulSet may own its claims, which the garbage collector would then delete with it. */
+    /**
+ * Detaches a StatefulSet's volume claims, so that the garbage collector does not delete them with it.
+ */
     private void retainClaims(ResourceKey key, Document object) {
         if (!key.type().equals(ResourceType.STATEFUL_SETS)) {
             return;
@@ -148,14 +155,13 @@ record MemberCleanup(ClusterClient cluster, String federation, Consumer<String> 
     }
 
     /**
-     * Controllers copy labels to the objects that they own; those have no content digest or an
-     * owner.
-     */
+ * Lists the objects that this federation propagated. Controllers copy the federation's label to their children, so objects with an owner or without a content digest are excluded.
+ */
     private List<Document> propagated(ApiCatalog.Resource resource) {
         MemberApi.Answer trial = cluster.connection().api().get(resource.path("", "") + "?limit=1");
         if (!trial.isSuccess()) {
             if (!Set.of(403, 404, 405)
-                    .contains(trial.code())) { // those: not listable, or out of reach
+                    .contains(trial.code())) { // forbidden or not listable
                 progress.accept(
                         "warning: " + resource.type() + " were not cleaned up: " + trial.message());
             }

@@ -33,7 +33,9 @@ final class MemberManifests {
 
     private MemberManifests() {}
 
-    /** The namespace and the CRDs. Others may have created them, and then they stay untouched. */
+    /**
+ * Returns the namespace and the CRDs. A join leaves them untouched if another tool created them.
+ */
     static List<Document> shared() {
         return Stream.concat(
                         Stream.of(object("v1", "Namespace", NAMESPACE)),
@@ -42,7 +44,9 @@ final class MemberManifests {
                 .toList();
     }
 
-    /** Portolan's own objects, in the order in which to apply them. */
+    /**
+ * Returns the objects that only Portolan uses, in apply order.
+ */
     static List<Document> own(Installation installation) {
         List<Document> objects = new ArrayList<>(List.of(installation.toConfigMap()));
         objects.addAll(access());
@@ -57,10 +61,16 @@ final class MemberManifests {
         return objects.stream().map(MemberManifests::labelled).toList();
     }
 
+/**
+ * Returns the ServiceAccount and RBAC objects with which the control cluster manages the member.
+ */
     static List<Document> access() {
         return load("access.yaml");
     }
 
+/**
+ * Returns the objects that only pull mode needs.
+ */
     static List<Document> pullOnly() {
         return load("pull.yaml");
     }

@@ -20,8 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The members and their Secrets in the control cluster. Every call throws {@link ClientException}
- * if the control cluster refuses or does not answer.
+ * The command line's access to the MemberClusters and their Secrets in the control cluster. A failed request throws {@link ClientException}.
  */
 public final class MemberRegistry {
     private final ControlClient control;
@@ -50,7 +49,9 @@ public final class MemberRegistry {
                                         + "; `portolan status` lists the members"));
     }
 
-    /** Returns the member that has a cluster's identity, if any. */
+    /**
+ * Returns the name of the member with this cluster ID, if any.
+ */
     Optional<ClusterName> holderOf(String clusterId) {
         return members().stream()
                 .filter(member -> member.status().clusterId().equals(clusterId))
@@ -123,7 +124,9 @@ public final class MemberRegistry {
         }
     }
 
-    /** The Secret that {@code join} creates for a member. */
+    /**
+ * Returns the key of the credentials Secret that {@code join} creates for a member.
+ */
     static ResourceKey secretOf(ClusterName member) {
         return new ResourceKey(ResourceType.SECRETS, Namespace.SYSTEM, "member-" + member);
     }

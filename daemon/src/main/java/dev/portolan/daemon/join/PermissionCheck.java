@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/** Asks a member's authorizer for every permission that a join grants to the control cluster. */
+/**
+ * A check, with SubjectAccessReviews, that the control cluster still has every permission in a member that {@code join} grants.
+ */
 final class PermissionCheck {
     private static final int CONCURRENT_REVIEWS = 16;
     private static final String SERVICE_ACCOUNT = "system:serviceaccount:portolan-system:portolan";
@@ -37,8 +39,9 @@ final class PermissionCheck {
     private PermissionCheck() {}
 
     /**
-     * @param asControlCluster true if the client has the control cluster's own credentials
-     */
+ * Returns the permissions that the member denies.
+ * @param asControlCluster true if the client has the control cluster's own credentials
+ */
     static List<Permission> missing(ClusterClient cluster, boolean asControlCluster) {
         return MemberManifests.access().stream()
                 .flatMap(role ->

@@ -7,13 +7,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Polls until an obstacle has gone, and reports each new obstacle once. */
+/**
+ * A poller for the waiting steps of {@code join} and {@code unjoin}. A blocker is a message that says why a step is not finished; each distinct one is reported once.
+ */
 final class Polling {
     private static final Duration INTERVAL = Duration.ofMillis(400);
 
     private Polling() {}
 
-    /** Returns the obstacle that remained at the timeout; empty if there is none. */
+    /**
+ * Polls until there is no blocker. Returns empty on success, or the last blocker on timeout.
+ */
     static Optional<String> until(
             Supplier<Optional<String>> obstacle, Duration timeout, Consumer<String> progress)
             throws InterruptedException {

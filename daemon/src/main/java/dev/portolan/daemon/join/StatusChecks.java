@@ -13,7 +13,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The checks of {@code portolan doctor} that need only the members' status. Pure. */
+/**
+ * The checks of {@code portolan doctor} that need only the MemberCluster objects, and no connection to the member.
+ */
 record StatusChecks(MemberCluster member, List<MemberCluster> all) {
     List<Finding> findings() {
         if (!member.isReady()) {
@@ -78,7 +80,7 @@ record StatusChecks(MemberCluster member, List<MemberCluster> all) {
                         .map(MemberCluster::name)
                         .toList();
         return cutOff.isEmpty() || member.spec().gateway().isPresent()
-                ? Finding.ok("traffic", "a pod network or a gateway leads to its services")
+                ? Finding.ok("traffic", "its services are reachable through a pod network or a gateway")
                 : Finding.warning(
                         "traffic",
                         "it has no gateway, and shares no pod network with " + cutOff,

@@ -33,8 +33,9 @@ public record Unjoin(
     }
 
     /**
-     * @throws ClientException before any change, if the kubeconfig names another cluster
-     */
+ * Drains the member, unregisters it, and cleans it up.
+ * @throws ClientException before any change, if the kubeconfig points to a different cluster
+ */
     public void run(Evacuation evacuation) throws InterruptedException {
         Optional<MemberCluster> member =
                 admin.isPresent() ? registry.find(name) : Optional.of(registry.require(name));

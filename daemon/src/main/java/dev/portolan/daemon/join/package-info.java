@@ -1,6 +1,5 @@
 /**
- * Joining, checking and removing member clusters, for the command line. It acts with the
- * credentials of the user, never inside a control node.
+ * The implementation of {@code portolan join}, {@code unjoin} and {@code doctor}. This code runs in the command line with the user's credentials, never in a control node.
  */
 @NullMarked
 package dev.portolan.daemon.join;

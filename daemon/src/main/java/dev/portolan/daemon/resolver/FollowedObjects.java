@@ -37,9 +37,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The catalogue's objects as a control cluster elsewhere has them. What was made of them last is on
- * disk: a resolver begins with that, whether or not anybody answers. Used by one thread; a second
- * one follows.
+ * The source of a standalone resolver's service catalog: objects streamed from a control node by the gRPC method {@code Follow}. The last catalog is saved on disk, so the resolver can start while the control cluster is unreachable.
+ * 
+ * <p>Must be used from one thread. Background threads receive the stream and deliver its changes.
  */
 public final class FollowedObjects implements CatalogObjects, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedObjects.class);
@@ -60,29 +60,37 @@ public final class FollowedObjects implements CatalogObjects, AutoCloseable {
     private final KeptCatalog kept;
     private Optional<Session> session = Optional.empty();
 
-    /** Whether the stream of changes is open, and everything before them has come. */
+    /**
+ * True once the initial state has arrived, until the stream ends.
+ */
     private volatile boolean follows;
 
-    /** Whether the node that is followed has said that it has no quorum. */
+    /**
+ * True if the control node last reported that it has no quorum.
+ */
     private volatile boolean unconfirmed;
 
     /**
-     * @param caller of the control cluster's gRPC API, as soon as there is one to follow; closed
-     *     with this
-     * @param kept what is on disk; closed with this
-     */
+ * Creates a source that takes ownership of both arguments.
+ * @param caller completes with the gRPC client once a control cluster is configured
+ * @param kept the catalog saved on disk
+ */
     public FollowedObjects(CompletableFuture<GrpcCaller> caller, KeptCatalog kept) {
         this.caller = caller;
         this.kept = kept;
     }
 
-    /** One stream, from the thread that reads it. */
+    /**
+ * One {@code Follow} call and the thread that receives its responses.
+ */
     private final class Session implements AutoCloseable {
-        /** What has come; empty at the end. */
+        /**
+ * The responses not yet consumed. An empty element marks the end of the stream.
+ */
         private final BlockingQueue<Optional<FollowResponse>> arrived = new LinkedBlockingQueue<>();
 
         private final Thread thread = Thread.ofVirtual().name("dns-follow").start(this::run);
-        private volatile String end = "the control cluster has ended the stream";
+        private volatile String end = "the stream from the control cluster ended or timed out";
 
         private void run() {
             try {
@@ -98,7 +106,10 @@ public final class FollowedObjects implements CatalogObjects, AutoCloseable {
             arrived.add(Optional.empty());
         }
 
-        /** The next part; a stream that is over has none. */
+        /**
+ * Returns the next response.
+ * @throws StoreException if the stream has ended or no response arrives in time
+ */
         FollowResponse next() throws InterruptedException {
             Optional<FollowResponse> next =
                     Optional.ofNullable(arrived.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
@@ -113,7 +124,9 @@ public final class FollowedObjects implements CatalogObjects, AutoCloseable {
         }
     }
 
-    /** Waits until there is somebody to follow. */
+    /**
+ * Opens a new stream and reads the initial state. Blocks until the gRPC client is available.
+ */
     @Override
     public State read() throws InterruptedException {
         session.ifPresent(Session::close);
@@ -144,7 +157,7 @@ public final class FollowedObjects implements CatalogObjects, AutoCloseable {
         try {
             return caller.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("nobody can be followed", e.getCause());
+            throw new IllegalStateException("cannot create a client for the control cluster", e.getCause());
         }
     }
 
@@ -185,7 +198,9 @@ public final class FollowedObjects implements CatalogObjects, AutoCloseable {
         }
     }
 
-    /** Whether an object is new does not matter here. */
+    /**
+ * Converts a change to a watch event. A creation is reported as a modification, because the catalog treats both alike.
+ */
     private static WatchEvent event(ObjectChange change) {
         return new WatchEvent(
                 change.getRemoved() ? WatchEvent.Type.DELETED : WatchEvent.Type.MODIFIED,

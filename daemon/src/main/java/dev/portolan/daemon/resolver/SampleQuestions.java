@@ -16,17 +16,17 @@ import java.net.InetAddress;
 import java.time.Duration;
 
 /**
- * Asks a resolver that has begun with {@link SampleState} as its clients would: mostly for a name
- * that it has been asked for before, now and then for another one; one of six asks with capitals,
- * for which each answer is made anew. {@code deploy/class-archive} has the JVM see by that what is
- * worth to be compiled. It asks in rounds, so that the compiler comes to all of it; for {@code
- * ns.example.org}, of a zone file, only once. Argument: the port on loopback.
+ * The query load with which {@code deploy/class-archive} trains the resolver's AOT cache. The resolver must have started from {@link SampleState}.
+ * 
+ * <p>Most queries repeat an earlier name, and a few use a new one. One in six has mixed case, so its response is built from scratch. Pauses between rounds let the JIT catch up. The name {@code ns.example.org}, from a zone file, is queried only once.
  */
 public final class SampleQuestions {
     private static final int ROUNDS = 8;
     private static final int BATCHES = 2_500;
 
-    /** One of so many batches has a name that nobody has asked for. */
+    /**
+ * One in this many batches includes a name that has not been queried before.
+ */
     private static final int NEW_EVERY = 50;
 
     private static final Duration PAUSE = Duration.ofMillis(300);
@@ -38,8 +38,9 @@ public final class SampleQuestions {
     private SampleQuestions() {}
 
     /**
-     * @throws IOException when there is no answer, or one without an address
-     */
+ * Sends the queries to the loopback port given as the only argument.
+ * @throws IOException if a query times out or a sample name does not resolve
+ */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         ask(Integer.parseInt(arguments[0]), ROUNDS, BATCHES);
     }
@@ -73,7 +74,8 @@ public final class SampleQuestions {
                 }
                 Thread.sleep(PAUSE);
             }
-            // What was compiled so far waits for no class of the plugins that this needs.
+            // Query the zone file last, so that the profiles recorded above do not depend on the
+            // classes of optional plugins.
             requireAddress(socket, query("ns.example.org.", Type.A));
         }
     }
@@ -81,7 +83,7 @@ public final class SampleQuestions {
     private static void requireAddress(DatagramSocket socket, byte[] query) throws IOException {
         socket.send(new DatagramPacket(query, query.length));
         if (receive(socket)[ANSWERS_AT] == 0) {
-            throw new IOException("the resolver does not serve what its sample has");
+            throw new IOException("the resolver does not serve the sample records");
         }
     }
 
@@ -91,7 +93,9 @@ public final class SampleQuestions {
         return packet.getData();
     }
 
-    /** As dig asks: with room for 1232 bytes. */
+    /**
+ * Encodes a query with dig's EDNS buffer size of 1232 bytes.
+ */
     private static byte[] query(String name, int type) throws TextParseException {
         Message query = Message.newQuery(Record.newRecord(Name.fromString(name), type, DClass.IN));
         query.addRecord(new OPTRecord(1232, 0, 0), Section.ADDITIONAL);

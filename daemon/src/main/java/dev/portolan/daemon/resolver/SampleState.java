@@ -13,9 +13,7 @@ import dev.portolan.model.resource.StoredObject;
 import java.nio.file.Path;
 
 /**
- * A resolver's last state with one of everything, as if it had followed a control cluster. {@code
- * deploy/class-archive} has a resolver start with it, to see what a start needs. Its service is
- * {@code web.shop}. Argument: the file to write it to.
+ * A minimal service catalog, with two members and the service {@code web.shop}. {@code deploy/class-archive} starts a resolver from it to record the classes for the JVM's AOT cache.
  */
 public final class SampleState {
     private static final Revision REVISION = new Revision(1);
@@ -23,6 +21,9 @@ public final class SampleState {
 
     private SampleState() {}
 
+/**
+ * Writes the catalog to the state file given as the only argument.
+ */
     public static void main(String[] arguments) {
         write(Path.of(arguments[0]));
     }

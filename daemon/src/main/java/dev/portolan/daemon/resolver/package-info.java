@@ -1,6 +1,5 @@
 /**
- * A resolver without a control node in its process: it follows the control cluster and answers from
- * its own copy, also when nobody is there to follow.
+ * Support for {@code portolan dns}, the standalone resolver: replication of the service catalog from the control cluster, and the training workload for the JVM's AOT cache.
  */
 @NullMarked
 package dev.portolan.daemon.resolver;

@@ -15,21 +15,12 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Counts and times what the loops of a node do, by standing before their ports:
- *
- * <ul>
- *   <li>{@code portolan_events_total}: events by kind of object, type and reason; every move,
- *       eviction, fencing, promotion and deletion has one;
- *   <li>{@code portolan_decision_seconds}: how long one decision of the scheduler takes;
- *   <li>{@code portolan_commit_seconds}: how long it takes to put one in force, by outcome;
- *   <li>{@code portolan_leading}: 1 at the node that decides;
- *   <li>{@code portolan_revision}: how far this node's copy of the state is.
- * </ul>
- *
- * Safe for use by many threads.
+ * The Prometheus metrics of a control node's loops, collected by decorating the interfaces that they call. Thread-safe. <ul> <li>{@code portolan_events_total}: events by object kind, type and reason. Every move, eviction, fencing, promotion and deletion emits one. <li>{@code portolan_decision_seconds}: the duration of a scheduling decision. <li>{@code portolan_commit_seconds}: the time to commit a decision, by outcome. <li>{@code portolan_leading}: 1 on the leader. <li>{@code portolan_revision}: the latest revision that this node has applied. </ul>
  */
 public final class PlacementMetrics {
-    /** From what one decision takes to what a large federation's first one does. */
+    /**
+ * Histogram buckets, from a typical decision to the first one in a large federation.
+ */
     private static final Duration[] BUCKETS = {
         Duration.ofNanos(100_000),
         Duration.ofNanos(250_000),
@@ -47,22 +38,26 @@ public final class PlacementMetrics {
         this.registry = registry;
         this.decisions =
                 Timer.builder("portolan.decision")
-                        .description("Time that one decision of the scheduler takes.")
+                        .description("Duration of one scheduling decision.")
                         .serviceLevelObjectives(BUCKETS)
                         .register(registry);
     }
 
-    /** Shows who leads, and how far this node's copy is. */
+    /**
+ * Registers the gauges for leadership and the store's revision.
+ */
     public void watch(Leadership leadership, ResourceStore store) {
         Gauge.builder("portolan.leading", leadership, it -> it.leading().isPresent() ? 1 : 0)
-                .description("1 where this node leads the control cluster.")
+                .description("1 if this node is the leader of the control cluster, otherwise 0.")
                 .register(registry);
         Gauge.builder("portolan.revision", store, it -> it.revision().value())
-                .description("Newest revision of the federation's state that this node has.")
+                .description("Latest store revision that this node has applied.")
                 .register(registry);
     }
 
-    /** The sink, counting. */
+    /**
+ * Wraps a sink to count its events.
+ */
     public EventSink counting(EventSink sink) {
         return (about, severity, reason, message) -> {
             registry.counter(
@@ -78,12 +73,16 @@ public final class PlacementMetrics {
         };
     }
 
-    /** The decider, timed. */
+    /**
+ * Wraps a scheduler to time its decisions.
+ */
     public PlacementDecider timing(PlacementDecider decider) {
         return (fleet, request, now) -> decisions.record(() -> decider.decide(fleet, request, now));
     }
 
-    /** The committer, timed by what became of it. */
+    /**
+ * Wraps a committer to time its commits. The {@code outcome} label is the lower-case name of the result's class or of the failure's reason.
+ */
     public PlanCommitter timing(PlanCommitter committer) {
         return commit -> {
             Timer.Sample sample = Timer.start(registry);

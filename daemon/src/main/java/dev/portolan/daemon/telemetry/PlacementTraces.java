@@ -21,11 +21,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * One span {@code place} for each decision that is put in force, or is not: its attributes have the
- * workload, the policy, the clusters and the reason, and it has an event {@code cluster} for each
- * verdict that the placement keeps: what filters and scores said. Spans leave by OTLP over HTTP, in
- * the background; where nobody takes them they are dropped. Safe for use by many threads.
- *
+ * OpenTelemetry tracing of scheduling decisions. Each commit attempt produces a span named {@code place}, with the workload, policy, clusters and reason as attributes. Each verdict stored in the Placement becomes a {@code cluster} event with its filter result or scores.
+ * 
+ * <p>Spans are exported in the background by OTLP over HTTP, and dropped if the collector is unreachable. Thread-safe.
  * @see <a href="https://opentelemetry.io/docs/specs/otlp/">OTLP</a>
  */
 public final class PlacementTraces implements AutoCloseable {
@@ -49,9 +47,10 @@ public final class PlacementTraces implements AutoCloseable {
     }
 
     /**
-     * @param collector {@code http://HOST:4318/v1/traces}
-     * @param node the name of this one
-     */
+ * Starts exporting to a collector.
+ * @param collector a URL such as {@code http://HOST:4318/v1/traces}
+ * @param node this node's name, reported as {@code service.instance.id}
+ */
     public static PlacementTraces to(URI collector, String node) {
         return new PlacementTraces(
                 OtlpHttpSpanExporter.builder()
@@ -61,7 +60,9 @@ public final class PlacementTraces implements AutoCloseable {
                 node);
     }
 
-    /** The committer, with a span for each commit. */
+    /**
+ * Wraps a committer to record a span for each commit.
+ */
     public PlanCommitter tracing(PlanCommitter committer) {
         return commit -> {
             Placement placement = Placement.read(commit.placement());
@@ -85,7 +86,9 @@ public final class PlacementTraces implements AutoCloseable {
         };
     }
 
-    /** Sends what has not been sent yet, for as long as that takes, up to a bound. */
+    /**
+ * Flushes the pending spans, waiting for a bounded time.
+ */
     @Override
     public void close() {
         provider.close();

@@ -1,4 +1,6 @@
-/** What a node tells of its work: metrics for Prometheus, and traces by OpenTelemetry. */
+/**
+ * A control node's telemetry: Prometheus metrics, OpenTelemetry traces and log filtering.
+ */
 @NullMarked
 package dev.portolan.daemon.telemetry;
 

@@ -46,7 +46,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The plugin kubernetes over the API of a simulated cluster. */
+/**
+ * Tests the {@code kubernetes} DNS plugin against the API server of a simulated cluster.
+ */
 @Timeout(120)
 class FollowedClustersIT {
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -1,4 +1,6 @@
-/** Tests of the clusters that the name server follows. */
+/**
+ * Tests of the informers behind the {@code kubernetes} DNS plugin.
+ */
 @NullMarked
 package dev.portolan.daemon.cluster;
 

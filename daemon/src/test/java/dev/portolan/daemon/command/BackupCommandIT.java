@@ -35,7 +35,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** {@code portolan backup} as it is typed, against a real control node. */
+/**
+ * Tests the {@code portolan backup} commands against a real control node.
+ */
 @Timeout(120)
 class BackupCommandIT {
     private static final int OBJECTS = 40;
@@ -86,7 +88,7 @@ class BackupCommandIT {
         assertThat(checked.out())
                 .startsWith(made.out())
                 .contains("\n  configmaps  40\n")
-                .endsWith("\nIt is whole, and this version can restore it.\n");
+                .endsWith("\nThe backup is intact, and this version can restore it.\n");
         assertThat(folder.toFile().list())
                 .containsExactlyInAnyOrder("kubeconfig", "monday.backup", "nodes");
     }
@@ -149,7 +151,7 @@ class BackupCommandIT {
 
         assertThat(restored.err()).isEmpty();
         assertThat(restored.out())
-                .startsWith(home + "/raft: begins with 40 objects at revision 1048616\n")
+                .startsWith(home + "/raft: restored 40 objects at revision 1048616\n")
                 .contains("  node    node-1 at 127.0.0.1:7443\n", "portolan daemon --join");
         assertThat(run(restore))
                 .satisfies(again -> assertThat(again.exit()).isEqualTo(1))
@@ -176,7 +178,7 @@ class BackupCommandIT {
         assertThat(made.err()).isEmpty();
         assertThat(made.out())
                 .contains(": 40 objects at revision 40, 4.0 MB\n")
-                .contains("what they had behind entry ", "may never have been acknowledged");
+                .contains("other nodes had after entry ", "may never have been acknowledged");
         assertThat(run("backup", "verify", folder.resolve("last").toString()).exit()).isZero();
     }
 

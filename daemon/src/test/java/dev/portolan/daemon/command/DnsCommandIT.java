@@ -48,7 +48,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A resolver beside a member, with and without a control cluster to follow. */
+/**
+ * Tests the standalone resolver, with and without a reachable control cluster.
+ */
 @Timeout(90)
 final class DnsCommandIT {
     private static final Namespace SHOP = new Namespace("shop");
@@ -186,7 +188,9 @@ final class DnsCommandIT {
         assertThat(run.err()).contains("bad:2 - ", "bad:3 - ");
     }
 
-    /** As in place of a cluster's CoreDNS, on a machine that knows of no federation. */
+    /**
+ * The resolver must work as a drop-in replacement for CoreDNS, without any federation.
+ */
     @Test
     void followsNobodyWithoutNamesOfTheFederation() throws Exception {
         Process alone = run(0, "whoami");
@@ -203,7 +207,6 @@ final class DnsCommandIT {
                 .contains("name one by --kubeconfig or KUBECONFIG");
     }
 
-    /** It goes on with what it has. */
     @Test
     void aChangedCorefileThatNeedsAFederationIsToldOfWhereThereIsNone() throws Exception {
         Process process = run(0, "reload 2s 1s\n whoami");
@@ -234,7 +237,9 @@ final class DnsCommandIT {
         }
     }
 
-    /** {@code portolan dns} in a process without a kubeconfig. */
+    /**
+ * Starts {@code portolan dns} in a child process that has no kubeconfig.
+ */
     private Process run(int port, String plugin) throws IOException {
         Path corefile =
                 Files.writeString(

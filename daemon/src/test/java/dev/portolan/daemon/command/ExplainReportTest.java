@@ -66,7 +66,7 @@ class ExplainReportTest {
                 .contains(
                         """
                           decided  at revision 17
-                          now      the same, by the figures of revision 40:
+                          now      unchanged; scores at revision 40:
 
                           CLUSTER        REPLICAS  FITS  SCORE  WHY
                           aws-frankfurt  2         40    87.3   latency 91 (17.1 ms to redis)
@@ -86,11 +86,11 @@ class ExplainReportTest {
         assertThat(ExplainReport.of(then, Optional.empty(), Optional.of(now)))
                 .startsWith("deployment/cart in boutique: aws-frankfurt=2\n")
                 .contains(
-                        "now      gcp-tokyo=2, by the figures of revision 40; it is decided again")
+                        "now      gcp-tokyo=2 would be chosen at revision 40; the workload is rescheduled")
                 .containsSubsequence(
-                        "the figures of revision 17\n",
+                        "scores at revision 17\n",
                         "aws-frankfurt  2 ",
-                        "the figures of revision 40\n",
+                        "scores at revision 40\n",
                         "which has moved");
     }
 

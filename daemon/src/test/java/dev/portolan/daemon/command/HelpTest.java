@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Every command says what it is for and which options it has. */
+/**
+ * Tests that every command and subcommand supports {@code --help}.
+ */
 class HelpTest {
     static Stream<List<String>> commands() {
         List<List<String>> found = new ArrayList<>();

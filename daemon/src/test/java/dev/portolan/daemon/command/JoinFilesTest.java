@@ -26,10 +26,10 @@ class JoinFilesTest {
                 .containsExactly(
                         "api.pki: "
                                 + folder
-                                + "/ca.crt is missing: copy the whole folder from a running node",
+                                + "/ca.crt is missing: copy the entire directory from a running node",
                         "api.pki: "
                                 + folder
-                                + "/ca.key is missing: copy the whole folder from a running node",
+                                + "/ca.key is missing: copy the entire directory from a running node",
                         "control.tls.certificate: " + folder + "/b.crt cannot be read",
                         "control.tls.key: " + folder + "/b.key cannot be read",
                         "control.tls.authority: " + folder + "/nodes.crt cannot be read");

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-/** {@code portolan nodes} as it is typed, against a server over TLS. */
+/**
+ * Tests the {@code portolan nodes} commands over TLS against a fake control cluster.
+ */
 class NodesCommandIT {
     private final FakeControlCluster cluster = new FakeControlCluster();
     @TempDir private Path home;
@@ -36,7 +38,7 @@ class NodesCommandIT {
         assertThat(commands.call("nodes").out())
                 .isEqualTo(
                         """
-                          NODE  ADDRESS        ROLE     BEHIND  HEARD
+                          NODE  ADDRESS        ROLE     BEHIND  LAST CONTACT
                           a     10.0.0.1:7443  leader   0       now
                           b     10.0.0.2:7443  voter    42      12 s ago
                           c     10.0.0.3:7443  joining  70000   now
@@ -51,7 +53,7 @@ class NodesCommandIT {
 
         assertThat(commands.call("nodes").out())
                 .contains("  a     10.0.0.1:7443  voter    ?       ?\n")
-                .contains("This is as b sees it, which reaches no leader");
+                .contains("Node b cannot reach a leader");
     }
 
     @Test
@@ -72,12 +74,12 @@ class NodesCommandIT {
 
     @Test
     void changesTheNodes() {
-        assertThat(commands.call("nodes", "add", "d=10.0.0.4:7443").out()).startsWith("d is added");
+        assertThat(commands.call("nodes", "add", "d=10.0.0.4:7443").out()).startsWith("added node d");
         assertThat(commands.call("nodes", "add", "e=[fd00::5]:7443").exit()).isZero();
-        assertThat(commands.call("nodes", "remove", "b").out()).startsWith("b is removed");
+        assertThat(commands.call("nodes", "remove", "b").out()).startsWith("removed node b");
         assertThat(commands.call("nodes", "remove", "b", "--force").exit()).isZero();
-        assertThat(commands.call("nodes", "transfer").out()).isEqualTo("b leads\n");
-        assertThat(commands.call("nodes", "transfer", "a").out()).isEqualTo("a leads\n");
+        assertThat(commands.call("nodes", "transfer").out()).isEqualTo("b is the leader\n");
+        assertThat(commands.call("nodes", "transfer", "a").out()).isEqualTo("a is the leader\n");
 
         assertThat(cluster.asked())
                 .containsExactly(

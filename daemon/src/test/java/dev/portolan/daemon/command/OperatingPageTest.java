@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What the pages for operators show can be typed. */
+/**
+ * Tests that the commands and settings shown in the operator guides are valid.
+ */
 class OperatingPageTest {
     private static final Pattern COMMAND =
             Pattern.compile("(?m)^ *portolan (.+)$|`portolan ([^`]+)`");

@@ -32,7 +32,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** Commands as they are typed, and the server over TLS that they call. */
+/**
+ * A test fixture that runs {@code portolan} commands in this process, against its own gRPC server over TLS.
+ */
 final class ServedCommands implements AutoCloseable {
     private static final String TOKEN = "secret";
 
@@ -40,12 +42,15 @@ final class ServedCommands implements AutoCloseable {
     private final PlacementServer server;
     private final Path kubeconfig;
 
-    /** What a command printed. */
+    /**
+ * The exit code, standard output and standard error of a command.
+ */
     record Run(int exit, String out, String err) {}
 
     /**
-     * @param folder gets a file {@code kubeconfig}
-     */
+ * Starts the server.
+ * @param folder the directory in which to write the {@code kubeconfig} file
+ */
     ServedCommands(Path folder, ResourceStore store, ControlCluster cluster, Backups backups) {
         CertificateAuthority authority =
                 CertificateAuthority.inMemory("test", InstantSource.system());
@@ -74,12 +79,13 @@ final class ServedCommands implements AutoCloseable {
         return kubeconfig;
     }
 
-    /** Of the gRPC APIs. */
     int port() {
         return server.port();
     }
 
-    /** A command that calls the server. */
+    /**
+ * Runs a command with the options that connect it to this server.
+ */
     Run call(String... words) {
         List<String> all = new ArrayList<>(Arrays.asList(words));
         all.addAll(
@@ -91,7 +97,9 @@ final class ServedCommands implements AutoCloseable {
         return run(all.toArray(String[]::new));
     }
 
-    /** A command that calls nobody. */
+    /**
+ * Runs a command without adding connection options.
+ */
     static Run run(String... words) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

@@ -32,8 +32,7 @@ class ReadinessTest {
         assertThat(readiness.isComplete()).isFalse();
         assertThat(readiness.describe())
                 .isEqualTo(
-                        "2 of 4 replicas are ready; 2 more still run where they were moved away"
-                                + " from");
+                        "2 of 4 replicas are ready; 2 more still run on their previous clusters");
     }
 
     @Test
@@ -51,7 +50,7 @@ class ReadinessTest {
         assertThat(Readiness.of(List.of(cramped)).isComplete()).isFalse();
         assertThat(Readiness.of(List.of(cramped)).describe())
                 .isEqualTo("3 of 5 replicas are ready");
-        assertThat(Readiness.of(List.of()).isComplete()).as("nothing at all").isFalse();
+        assertThat(Readiness.of(List.of()).isComplete()).as("no placements").isFalse();
     }
 
     private static ClusterReplicas share(ClusterName cluster, int replicas) {

@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 
-/** The whole demo with its outage, on free ports: what `./portolan demo --story` shows holds. */
+/**
+ * Runs the equivalent of {@code portolan demo --story} on ephemeral ports.
+ */
 class StoryIT {
     private static final int NETWORK = 30;
     private static final Duration ON_A_BUSY_MACHINE = Duration.ofSeconds(20);
@@ -44,7 +46,7 @@ class StoryIT {
 
         assertThat(held).as(told.toString()).isTrue();
         assertThat(told.toString())
-                .contains("the database has a new primary", "the database is home again");
+                .contains("the database has a new primary", "the database has failed back");
         assertThat(Files.exists(files.root())).isFalse();
     }
 }

@@ -16,11 +16,11 @@ class TakenAddressTest {
         var listening =
                 new UncheckedIOException(
                         "cannot listen on /127.20.1.1:6443 for fra: " + bind, bind);
-        var failure = new IllegalStateException("no start", new ExecutionException(listening));
+        var failure = new IllegalStateException("startup failed", new ExecutionException(listening));
 
         assertThat(TakenAddress.behind(failure).orElseThrow())
                 .hasMessageStartingWith("cannot listen on /127.20.1.1:6443 for fra")
-                .hasMessageEndingWith("if another demo runs, end it first");
+                .hasMessageEndingWith("if another demo is running, stop it first");
     }
 
     @Test

@@ -42,8 +42,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A federation as {@link Demo} builds it, on free ports and without the shop: control nodes,
- * simulated members with their agents, joined and with their distances measured. Close it.
+ * An in-process federation for integration tests: control nodes, and simulated member clusters with their agents. It is built like {@link Demo}, but on ephemeral ports and without the sample shop. The caller must close it.
  */
 public final class TestFederation implements AutoCloseable {
     private static final Duration JOINED = Duration.ofSeconds(60);
@@ -58,7 +57,9 @@ public final class TestFederation implements AutoCloseable {
     private final List<PortolanNode> nodes;
     private final List<ControlClient> clients = new ArrayList<>();
 
-    /** Starts everything; returns when every member is ready and knows how far the others are. */
+    /**
+ * Starts the federation, and waits until every member is Ready and has measured the latency to all others.
+ */
     public static TestFederation start(FleetPlan plan, int controlNodes) throws Exception {
         TestFederation federation = new TestFederation(plan, controlNodes);
         try {
@@ -132,7 +133,9 @@ public final class TestFederation implements AutoCloseable {
                                 == others + 1);
     }
 
-    /** The member's MemberCluster; the class {@code fast} is the best that its provider has. */
+    /**
+ * Returns the MemberCluster manifest. It maps the storage class {@code fast} to the provider's best class.
+ */
     private static Document manifest(SimulatedCluster member) {
         var root = Json.mapper().createObjectNode();
         root.put("apiVersion", "portolan.dev/v1alpha1").put("kind", MemberCluster.KIND);
@@ -152,7 +155,9 @@ public final class TestFederation implements AutoCloseable {
         return Document.owning(root);
     }
 
-    /** What the member calls the federation's storage class {@code fast}. */
+    /**
+ * Returns the member's storage class that the federation's class {@code fast} maps to.
+ */
     public static String fastClass(SimulatedCluster member) {
         return member.plan().storageClasses().getLast().name();
     }
@@ -165,31 +170,38 @@ public final class TestFederation implements AutoCloseable {
         return nodes;
     }
 
-    /** Talks to the first control node. */
+    /**
+ * Returns a client of the first control node.
+ */
     public ControlClient client() {
         return clients.getFirst();
     }
 
-    /** Talks to one control node. */
+    /**
+ * Returns a client of the control node with this index.
+ */
     public ControlClient client(int node) {
         return clients.get(node);
     }
 
-    /** For kubectl, at the first control node. */
+    /**
+ * Returns the path of a kubeconfig for the first control node.
+ */
     public Path kubeconfig() {
         return files.kubeconfig();
     }
 
     /**
-     * As {@code kubectl apply -n NAMESPACE} at the first node.
-     *
-     * @return the warnings
-     */
+ * Applies manifests through the first node, like {@code kubectl apply -n NAMESPACE}.
+ * @return the server's warnings
+ */
     public List<String> apply(Namespace namespace, List<Document> manifests) {
         return apply(client(), namespace, manifests);
     }
 
-    /** As {@code kubectl apply -n NAMESPACE -f -} at the first node. */
+    /**
+ * Applies YAML documents through the first node, and returns the server's warnings.
+ */
     public List<String> apply(Namespace namespace, String yaml) {
         return apply(namespace, KubectlApply.read("the test", yaml));
     }
@@ -222,7 +234,9 @@ public final class TestFederation implements AutoCloseable {
         return client().find(own(ResourceType.PLACEMENTS, namespace, name)).map(Placement::read);
     }
 
-    /** Whether everything that was asked for is placed and all of it is ready. */
+    /**
+ * Returns true if all desired replicas are placed and ready.
+ */
     public static boolean isReady(Placement placement) {
         int wanted = placement.spec().clusters().stream().mapToInt(share -> share.replicas()).sum();
         int ready =
@@ -232,7 +246,9 @@ public final class TestFederation implements AutoCloseable {
         return wanted > 0 && placement.status().unplaced() == 0 && ready == wanted;
     }
 
-    /** The messages of the Warning events of a reason about an object. */
+    /**
+ * Returns the messages of an object's Warning events with the given reason.
+ */
     public List<String> warnings(Namespace namespace, String object, String reason) {
         return client().list(ControlClient.path(ResourceType.EVENTS, "v1", namespace, "")).stream()
                 .filter(event -> event.text("involvedObject", "name").equals(object))
@@ -242,22 +258,25 @@ public final class TestFederation implements AutoCloseable {
                 .toList();
     }
 
-    /** The API path of an object of Portolan's own group. */
+    /**
+ * Returns the API path of an object in Portolan's API group.
+ */
     public static String own(ResourceType type, Namespace namespace, String name) {
         return ControlClient.path(type, "v1alpha1", namespace, name);
     }
 
-    /** What the first node's DNS answers to a client outside of all members. */
+    /**
+ * Queries the first node's DNS server as a client outside all members.
+ */
     public List<Record> resolve(String name, int type) {
         return resolve(nodes.getFirst(), "127.0.0.1", name, type);
     }
 
     /**
-     * What a node's DNS answers, in its order.
-     *
-     * @param source the client's own address
-     * @param type as {@link org.xbill.DNS.Type} numbers them
-     */
+ * Queries a node's DNS server and returns the answer section.
+ * @param source the source IP address of the query
+ * @param type a record type from {@link org.xbill.DNS.Type}
+ */
     public static List<Record> resolve(PortolanNode node, String source, String name, int type) {
         InetSocketAddress server = node.dns().addresses().values().iterator().next();
         try {

@@ -1,3 +1,5 @@
-/** The demo and its pieces; a federation for tests that is made of the same pieces. */
+/**
+ * Tests of the demo, and a test federation built from the demo's components.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.portolan.daemon.demo;

@@ -43,7 +43,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** A node that is started again while the others are gone serves what it knows. */
+/**
+ * Tests that a control node that restarts without a quorum serves its local state.
+ */
 @Timeout(120)
 class AloneAfterRestartIT {
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -98,7 +100,9 @@ class AloneAfterRestartIT {
         }
     }
 
-    /** What a resolver knows that follows this node. */
+    /**
+ * Starts replicating the service catalog from a node, as a standalone resolver does.
+ */
     private FollowedObjects follower(PortolanNode node) throws Exception {
         var caller =
                 CompletableFuture.completedFuture(new GrpcCaller(access(node), node.grpc().port()));
@@ -132,7 +136,9 @@ class AloneAfterRestartIT {
                         .formatted(name));
     }
 
-    /** Starts nodes side by side, as those of a new cluster must be. */
+    /**
+ * Starts nodes concurrently, because each node of a new cluster blocks until there is a leader.
+ */
     private List<PortolanNode> start(int... indices) throws Exception {
         List<CompletableFuture<PortolanNode>> starting = new ArrayList<>();
         for (int index : indices) {
@@ -190,7 +196,9 @@ class AloneAfterRestartIT {
                         random));
     }
 
-    /** With the token that the first node has made. */
+    /**
+ * Returns a client that uses the first node's administrator token.
+ */
     private ControlClient client(PortolanNode node) throws IOException {
         return new ControlClient(access(node));
     }

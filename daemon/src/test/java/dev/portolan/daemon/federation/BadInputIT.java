@@ -26,8 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What people get wrong, through the real kubectl at a running federation: one clear error each,
- * and everything stays as it was.
+ * Applies invalid input to a running federation with the real kubectl. Each mistake must produce one clear message and leave existing objects unchanged.
  */
 @Timeout(200)
 class BadInputIT {
@@ -88,7 +87,7 @@ class BadInputIT {
         Kubectl.Run run =
                 kubectl.apply("refused.yaml", DEPLOYMENT.replace("replicas: 2", "replicaz: 3"));
         assertThat(run.exit()).isEqualTo(1);
-        // kubectl itself prints the patch before the server's words.
+        // kubectl prints the patch before the server's message.
         assertThat(run.err())
                 .startsWith("Error from server (BadRequest): error when applying patch:")
                 .endsWith(": strict decoding error: unknown field \"spec.replicaz\"\n");
@@ -266,10 +265,9 @@ class BadInputIT {
     }
 
     /**
-     * One complaint, and the Deployments and policies stay as they were.
-     *
-     * @param complaint with FILE for the manifest's path
-     */
+ * Asserts that applying the manifest fails with this error and changes no Deployment or policy.
+ * @param complaint the expected error, with FILE in place of the manifest's path
+ */
     private static void refused(String manifest, String complaint)
             throws IOException, InterruptedException {
         List<String> before = specs();

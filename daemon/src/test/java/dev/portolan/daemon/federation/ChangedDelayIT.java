@@ -23,8 +23,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Customers in Virginia, work in Frankfurt or London: what follows when the way to one of them
- * becomes longer, from the probes inside the members to the placement and the answers of DNS.
+ * Tests that a latency change reaches the agents' probes, the scheduler and DNS. The clients are in Virginia, and the workload can run in Frankfurt or London.
  */
 @Timeout(300)
 class ChangedDelayIT {
@@ -122,7 +121,9 @@ class ChangedDelayIT {
         federation.fleet().network().setRoundTrip(VIRGINIA, FRANKFURT, toFrankfurt);
     }
 
-    /** As the probes inside Virginia see it, which are slower when the machine is busy. */
+    /**
+ * Returns true if Virginia measures this round-trip time to the member, allowing 100 ms more on a busy machine.
+ */
     private static boolean isAbout(double millis, ClusterName member) {
         double measured =
                 LatencyMatrix.of(federation.members()).between(VIRGINIA, member).orElse(0);

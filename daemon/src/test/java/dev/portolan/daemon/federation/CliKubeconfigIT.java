@@ -49,8 +49,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Each kubeconfig must make kubectl, the HTTP client and the gRPC client the same user, or fail for
- * all of them.
+ * Tests that kubectl and the CLI's HTTP and gRPC clients interpret a kubeconfig alike: all authenticate as the same user, or all fail.
  */
 @Timeout(120)
 class CliKubeconfigIT {
@@ -365,7 +364,9 @@ class CliKubeconfigIT {
         }
     }
 
-    /** Returns the denial of a backup, which begins with the user's name. */
+    /**
+ * Requests a backup and returns the authorization error, which starts with the user name.
+ */
     private static String throughGrpc(String file) throws Exception {
         try (var client = new BackupClient(Kubeconfig.find(file, Map.of()), node.grpc().port())) {
             client.write(OutputStream.nullOutputStream(), _ -> {});

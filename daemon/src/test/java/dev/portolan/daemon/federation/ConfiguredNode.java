@@ -23,7 +23,9 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A daemon in this process, started from a settings file in its own folder. */
+/**
+ * A test fixture that runs a control node in this process, from a settings file in its own directory.
+ */
 record ConfiguredNode(PortolanNode node, Path folder) {
     static final String ADMIN_TOKEN = "of-a-test";
 

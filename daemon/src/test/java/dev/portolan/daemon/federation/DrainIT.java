@@ -18,7 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A cluster is emptied before maintenance, and filled again. */
+/**
+ * Tests {@code portolan drain} and {@code drain --undo} against a running federation.
+ */
 @Timeout(200)
 class DrainIT {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -59,9 +61,9 @@ class DrainIT {
             String said = run(federation, 0, "drain", drained);
 
             assertThat(said)
-                    .contains("1 placements have work on " + drained, drained + " is empty");
+                    .contains("placements remaining on " + drained + ": 1", drained + " is empty");
             assertThat(clusters(federation)).containsExactly(members.getLast());
-            assertThat(run(federation, 0, "drain", "--undo", drained)).contains("takes work again");
+            assertThat(run(federation, 0, "drain", "--undo", drained)).contains("is schedulable again");
             await().atMost(SOON).until(() -> clusters(federation).containsAll(members));
             federation.apply(
                     DEFAULT,
@@ -77,7 +79,7 @@ class DrainIT {
                             .formatted(drained));
             await().atMost(SOON).until(() -> clusters(federation).equals(List.of(drained)));
             assertThat(run(federation, 1, "drain", drained))
-                    .contains("the rest stays on " + drained, "deployment/web", "names only [");
+                    .contains("these workloads cannot leave " + drained, "deployment/web", "names only [");
             assertThat(run(federation, 1, "drain", "nowhere"))
                     .contains("there is no member nowhere; there are " + members);
         }

@@ -37,7 +37,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
-/** Follows docs/security.md on three nodes, and searches their files for the values of Secrets. */
+/**
+ * Runs the encryption procedures of docs/security.md on three nodes, and searches their files for plaintext Secret values.
+ */
 @Timeout(180)
 class EncryptionAtRestIT {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -62,7 +64,7 @@ class EncryptionAtRestIT {
         Path keys = first.folder().resolve(KEYS);
         apply(first, "before", BEFORE);
         assertThat(filesWith(backup("clear"), BEFORE))
-                .as("the search sees into backups")
+                .as("the search finds plaintext in an unencrypted backup")
                 .isNotEmpty();
 
         assertThat(ConfiguredNode.run("encryption", "add-key", keys).output())
@@ -85,7 +87,7 @@ class EncryptionAtRestIT {
                                 .isEmpty());
         nodes.forEach(node -> node.node().close());
         assertThat(filesWith(first.folder().resolve("raft/journal"), BEFORE))
-                .as("the search sees into the log")
+                .as("the search finds plaintext in old log entries")
                 .isNotEmpty();
         assertThat(filesWith(folder, AFTER)).isEmpty();
         assertThat(filesWith(backup, BEFORE)).isEmpty();

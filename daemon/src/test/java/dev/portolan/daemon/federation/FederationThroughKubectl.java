@@ -10,17 +10,18 @@ import dev.portolan.simulator.FleetPlan;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A running federation and the real kubectl at it, in the namespace {@code default}. */
+/**
+ * A test fixture that drives a running federation with the real kubectl, in the namespace {@code default}.
+ */
 record FederationThroughKubectl(TestFederation federation, Kubectl kubectl)
         implements AutoCloseable {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     /**
-     * Skips the test where there is no kubectl.
-     *
-     * @param network of the members' addresses, one for each test class
-     * @param home for what kubectl writes
-     */
+ * Starts a federation. Skips the test if kubectl is not installed.
+ * @param network the second octet of the members' loopback addresses; use a different one in each test class
+ * @param home kubectl's home directory
+ */
     static FederationThroughKubectl start(int members, int network, Path home) throws Exception {
         Path binary = ExternalPrograms.kubectl();
         TestFederation federation =
@@ -34,7 +35,9 @@ record FederationThroughKubectl(TestFederation federation, Kubectl kubectl)
         assertThat(run.exit()).as(run.err()).isZero();
     }
 
-    /** What kubectl prints; it has to succeed. */
+    /**
+ * Runs kubectl, asserts that it succeeds, and returns its standard output.
+ */
     String run(String... arguments) throws Exception {
         Kubectl.Run run = kubectl.run(arguments);
         assertThat(run.exit()).as(run.err()).isZero();
@@ -42,8 +45,8 @@ record FederationThroughKubectl(TestFederation federation, Kubectl kubectl)
     }
 
     /**
-     * @param path of the deployment's placement, as kubectl's jsonpath
-     */
+ * Waits until a JSONPath expression on a Deployment's Placement yields the expected text.
+ */
     void awaitThat(String deployment, String path, String expected) {
         await().atMost(SOON)
                 .untilAsserted(() ->

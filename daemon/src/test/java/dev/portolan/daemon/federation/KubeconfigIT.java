@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A member joined as other federations' users do it: a Secret with a kubeconfig, and its name. */
+/**
+ * Tests registering a member cluster with only a Secret that holds a kubeconfig, as other federation systems do.
+ */
 @Timeout(200)
 class KubeconfigIT {
     private static final int NETWORK = 35;

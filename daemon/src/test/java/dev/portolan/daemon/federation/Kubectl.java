@@ -7,14 +7,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The real kubectl, with a home and a cache of its own. */
+/**
+ * A test fixture that runs the real kubectl with its own home and cache directories.
+ */
 record Kubectl(Path binary, Path kubeconfig, Path home) {
     private static final int DEADLINE_SECONDS = 60;
 
-    /** What a run printed and how it ended. */
+    /**
+ * The exit code, standard output and standard error of one invocation.
+ */
     record Run(int exit, String out, String err) {}
 
-    /** As {@code kubectl apply -f}, of a file with this text. */
+    /**
+ * Writes the manifest to a file and runs {@code kubectl apply -f} on it.
+ */
     Run apply(String name, String text) throws IOException, InterruptedException {
         Path file = home.resolve(name);
         Files.writeString(file, text);
@@ -37,7 +43,7 @@ record Kubectl(Path binary, Path kubeconfig, Path home) {
         Process process = builder.start();
         try {
             if (!process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)) {
-                throw new AssertionError(command + " still runs after " + DEADLINE_SECONDS + " s");
+                throw new AssertionError(command + " timed out after " + DEADLINE_SECONDS + " s");
             }
             return new Run(process.exitValue(), Files.readString(out), Files.readString(err));
         } finally {

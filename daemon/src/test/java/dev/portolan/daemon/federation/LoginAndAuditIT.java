@@ -45,8 +45,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * OIDC login and the audit log. With {@code -Dportolan.peer=true} the same cases run against a real
- * kube-apiserver, and its audit events become the expected ones.
+ * Tests OIDC authentication and the audit log. With {@code -Dportolan.peer=true}, the same cases run against a real kube-apiserver and record its audit events as the golden file.
  */
 @Timeout(180)
 class LoginAndAuditIT {

@@ -22,7 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Three control nodes over two members, and the loss of the one that leads. */
+/**
+ * Tests the loss of the leader in a federation with three control nodes and two member clusters.
+ */
 @Timeout(200)
 class LostLeaderIT {
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -86,7 +88,7 @@ class LostLeaderIT {
     private void awaitReady(int node, String deployment) {
         String path =
                 TestFederation.own(ResourceType.PLACEMENTS, DEFAULT, deployment + "-deployment");
-        await(deployment + " as node " + node + " knows it")
+        await(deployment + " is ready according to node " + node)
                 .atMost(SOON)
                 .until(() -> {
                     Optional<Placement> placement =

@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A quota over two members, as its owner sees it through kubectl. */
+/**
+ * Tests a PlacementQuota across two member clusters, through kubectl.
+ */
 @Timeout(200)
 class PlacementQuotaIT {
     private static final int NETWORK = 36;

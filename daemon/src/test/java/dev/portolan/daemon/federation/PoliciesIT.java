@@ -17,8 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What people know from other schedulers for many clusters, each written down for the real kubectl
- * and seen in the placement: see docs/comparison.md.
+ * Tests the placement features that docs/comparison.md compares with other multi-cluster schedulers. Each case applies a policy with the real kubectl and checks the resulting Placement.
  */
 @Timeout(200)
 class PoliciesIT {
@@ -28,7 +27,9 @@ class PoliciesIT {
     @TempDir private static Path home;
     private static FederationThroughKubectl federation;
 
-    /** One member is kept for others, one is cheap, and they lie at two sites. */
+    /**
+ * Starts five members at three sites. Tokyo is tainted, and Oregon is the cheapest.
+ */
     @BeforeAll
     static void start() throws Exception {
         federation = FederationThroughKubectl.start(5, NETWORK, home);
@@ -174,8 +175,9 @@ class PoliciesIT {
     }
 
     /**
-     * @param places a pattern; where it leaves a choice, either is right
-     */
+ * Returns one test case.
+ * @param places a regular expression for the acceptable {@code cluster=replicas} lists
+ */
     private static Arguments row(String name, int replicas, String policy, String places) {
         return Arguments.of(name, replicas, policy, places);
     }

@@ -17,8 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What matters more, what belongs together and what costs less, through the real kubectl: the
- * members have a few machines that hold a pod of six cores.
+ * Tests preemption, gang scheduling, cost and CEL affinity through the real kubectl. Pods request six cores, so only a few fit in the member clusters.
  */
 @Timeout(200)
 class PriorityIT {

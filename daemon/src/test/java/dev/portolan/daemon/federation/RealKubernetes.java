@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The API server of Kubernetes itself, with its etcd, on loopback. Nothing controls or runs what is
- * applied to it.
+ * A test fixture that runs a real kube-apiserver and etcd on loopback. There are no controllers or kubelets, so applied objects are only stored.
  */
 final class RealKubernetes implements AutoCloseable {
     private static final String TOKEN = "of-a-test";
@@ -78,7 +77,9 @@ final class RealKubernetes implements AutoCloseable {
                         .toYaml());
     }
 
-    /** Starts etcd and the API server, with their files in the folder. */
+    /**
+ * Starts etcd and kube-apiserver, with their files in the given directory.
+ */
     static RealKubernetes start(Path folder, String... apiServerFlags) throws Exception {
         Path etcd = ExternalPrograms.require("etcd");
         Path apiServer = ExternalPrograms.require("kube-apiserver");
@@ -105,12 +106,16 @@ final class RealKubernetes implements AutoCloseable {
                         .start());
     }
 
-    /** Of who may do everything there. */
+    /**
+ * Returns the path of an administrator's kubeconfig.
+ */
     Path kubeconfig() {
         return folder.resolve("kubeconfig");
     }
 
-    /** What tokens of service accounts are signed with. */
+    /**
+ * Returns a new PEM key for signing service account tokens.
+ */
     private static String accountsKey() throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);

@@ -40,7 +40,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** A member that is Kubernetes itself, beside a simulated one, and a name server for its names. */
+/**
+ * Tests a real kube-apiserver as a member cluster, and as the source of the {@code kubernetes} DNS plugin.
+ */
 @Timeout(300)
 class RealKubernetesIT {
     private static final int NETWORK = 37;
@@ -98,7 +100,9 @@ class RealKubernetesIT {
             metadata: {name: cart}
             """;
 
-    /** Nobody makes endpoints there of the Service that has come. */
+    /**
+ * The endpoints of the propagated Service. The test applies them, because no EndpointSlice controller runs.
+ */
     private static final String ENDPOINTS =
             """
             apiVersion: discovery.k8s.io/v1
@@ -173,7 +177,9 @@ class RealKubernetesIT {
         }
     }
 
-    /** In place of the cluster's CoreDNS. */
+    /**
+ * The DNS server takes the place of the cluster's CoreDNS.
+ */
     @Test
     void itsNamesAreServed() throws Exception {
         assertThat(
@@ -251,7 +257,9 @@ class RealKubernetesIT {
                 .formatted(kubeconfig.indent(4));
     }
 
-    /** What kubectl prints there. */
+    /**
+ * Runs kubectl against the real API server, asserts that it succeeds, and returns its output.
+ */
     private static String inside(String... arguments) throws Exception {
         Kubectl.Run run = inside.run(arguments);
         assertThat(run.exit()).as(run.err()).isZero();

@@ -13,14 +13,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Manifests that people wrote for one cluster, read in place from {@code shared/data/manifests},
- * which lies beside the repository or where the system property {@code portolan.data} says.
+ * A test fixture that loads third-party manifests written for a single cluster. They are read from {@code shared/data/manifests} next to the repository, or from the data directory in the system property {@code portolan.data}.
  */
 record RealManifests(Path root) {
-    /** Kinds that belong to programs which are not part of a cluster by itself. */
+    /**
+ * The API versions of Istio and Kustomize, which a plain cluster does not serve.
+ */
     private static final String FOREIGN = ".*istio\\.io/.*|kustomize\\..*";
 
-    /** Where the manifests are, if they are anywhere. */
+    /**
+ * Locates the manifests; empty if the directory does not exist.
+ */
     static Optional<RealManifests> find() {
         String named = System.getProperty("portolan.data", "");
         if (!named.isEmpty()) {
@@ -43,24 +46,32 @@ record RealManifests(Path root) {
                 : Optional.empty();
     }
 
-    /** The shop of eleven services, with its network policies, without its Istio parts. */
+    /**
+ * Returns Online Boutique, a shop of eleven services, with its network policies and without its Istio objects.
+ */
     List<Document> onlineBoutique() {
         List<Document> all = new ArrayList<>(read("online-boutique"));
         all.addAll(read("online-boutique/network-policies"));
         return all;
     }
 
-    /** The guestbook as it is today; its older and its joined forms lie in folders of their own. */
+    /**
+ * Returns the Kubernetes guestbook example, without its legacy and all-in-one variants.
+ */
     List<Document> guestbook() {
         return read("k8s-examples/guestbook");
     }
 
-    /** The database with its storage class {@code fast}. */
+    /**
+ * Returns the Cassandra example, with its storage class {@code fast}.
+ */
     List<Document> cassandra() {
         return read("k8s-examples/cassandra");
     }
 
-    /** The objects of a folder's files, without those of its subfolders. */
+    /**
+ * Parses the files in a directory, ignoring subdirectories.
+ */
     private List<Document> read(String folder) {
         List<Document> objects = new ArrayList<>();
         try (Stream<Path> files = Files.list(root.resolve(folder))) {

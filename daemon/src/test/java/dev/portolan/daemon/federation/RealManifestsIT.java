@@ -35,8 +35,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Online Boutique, guestbook and cassandra, unmodified, in a federation of five members. Only the
- * policies and the exports are ours.
+ * Deploys Online Boutique, guestbook and Cassandra unmodified to a federation of five members. The test adds the placement policies and ServiceExports.
  */
 @Timeout(300)
 class RealManifestsIT {
@@ -87,8 +86,7 @@ class RealManifestsIT {
         Optional<RealManifests> found = RealManifests.find();
         assumeTrue(
                 found.isPresent(),
-                "no folder shared/data/manifests above the working directory; name the folder that"
-                        + " holds manifests by -Dportolan.data");
+                "shared/data/manifests not found above the working directory; set -Dportolan.data to the directory that contains manifests/");
         RealManifests manifests = found.orElseThrow();
         APPLIED.put(BOUTIQUE, manifests.onlineBoutique());
         APPLIED.put(GUESTBOOK, manifests.guestbook());
@@ -184,7 +182,7 @@ class RealManifestsIT {
                     assertThat(volume.text("spec", "storageClassName"))
                             .isEqualTo(TestFederation.fastClass(member));
                 });
-        await("the record of the claims")
+        await("the claims appear in the member's status")
                 .atMost(SETTLED)
                 .untilAsserted(() -> {
                     MemberCluster stored =

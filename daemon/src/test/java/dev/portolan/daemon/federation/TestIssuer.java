@@ -100,9 +100,9 @@ final class TestIssuer {
     }
 
     /**
-     * Returns a valid token for {@code ann}, changed by JSON members in single quotes; null removes
-     * a claim.
-     */
+ * Returns a signed ID token for the user {@code ann}.
+ * @param changes claims to override, as JSON members with single quotes; a null value removes the claim
+ */
     String token(String changes) {
         try {
             return token(changes, JWSAlgorithm.RS256, new RSASSASigner(key));

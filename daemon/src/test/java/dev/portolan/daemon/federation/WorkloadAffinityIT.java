@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 
 /**
- * Workloads that are to be together and apart, through the real kubectl at a running federation.
+ * Tests workload affinity and anti-affinity in a running federation, through the real kubectl.
  */
 @Timeout(200)
 class WorkloadAffinityIT {

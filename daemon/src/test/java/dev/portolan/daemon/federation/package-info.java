@@ -1,6 +1,5 @@
 /**
- * A whole federation in one process under what people bring: their manifests, their mistakes, their
- * networks.
+ * Integration tests of a complete in-process federation: real manifests, invalid input, authentication, network changes and node failures.
  */
 @org.jspecify.annotations.NullMarked
 package dev.portolan.daemon.federation;

@@ -31,8 +31,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A member's real API over memory, without controllers: the test plays those by writing to the
- * store.
+ * A test member cluster that consists of Portolan's API server on an in-memory store. It has no controllers; tests simulate them by writing to the store.
  */
 final class ApiMember implements AutoCloseable {
     private static final String TOKEN = "portolans-token";
@@ -79,7 +78,9 @@ final class ApiMember implements AutoCloseable {
                 .map(StoredObject::content);
     }
 
-    /** Writes as one of the member's controllers would. */
+    /**
+ * Creates or updates an object directly in the store, as a controller of the member would.
+ */
     void put(ResourceType type, Document object) {
         put(store, type, object);
     }
@@ -93,7 +94,9 @@ final class ApiMember implements AutoCloseable {
                         : Write.update(key, object, before.get().revision()));
     }
 
-    /** The MemberCluster and the Secret that joins this member to a federation. */
+    /**
+ * Registers this member by writing its MemberCluster and credentials Secret to the federation's store.
+ */
     void join(MemoryStore federation) {
         put(federation, ResourceType.SECRETS, secret(TOKEN));
         put(
@@ -123,7 +126,9 @@ final class ApiMember implements AutoCloseable {
         return Document.owning(secret);
     }
 
-    /** The Secret as users of other federations have it, with what kubectl would use. */
+    /**
+ * Returns a credentials Secret that holds a kubeconfig instead of a token and a CA certificate.
+ */
     Document kubeconfigSecret() {
         return kubeconfigSecret(
                 new Kubeconfig(name, url(), authority.certificatePem(), new Kubeconfig.Token(TOKEN))

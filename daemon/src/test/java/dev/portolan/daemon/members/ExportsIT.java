@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Timeout;
 import java.time.Duration;
 import java.time.InstantSource;
 
-/** A service that {@code fra} exports by itself, seen from {@code lon}, which has none. */
+/**
+ * Tests that a Service exported directly in the member {@code fra} is imported into the member {@code lon}.
+ */
 @Timeout(90)
 class ExportsIT {
     private static final Duration SOON = Duration.ofSeconds(25);
@@ -69,7 +71,7 @@ class ExportsIT {
         fra.join(federation);
         lon.join(federation);
         await().atMost(SOON).until(() -> has(ResourceType.SERVICES, "portolan-import-web"));
-        // As the member's API server would.
+        // Allocate a cluster IP, as a real API server would.
         lon.put(
                 ResourceType.SERVICES,
                 find(ResourceType.SERVICES, "portolan-import-web")
@@ -116,13 +118,13 @@ class ExportsIT {
         await().atMost(SOON)
                 .untilAsserted(() ->
                         assertThat(slice().at("endpoints").toString()).contains("10.141.0.2"));
-        assertThat(importWritten()).as("what is as it should be is left alone").isEqualTo(written);
+        assertThat(importWritten()).as("an unchanged ServiceImport is not rewritten").isEqualTo(written);
     }
 
     @Test
     void goesWithTheExportButNotWithItsMember() {
         fra.close();
-        fra = new ApiMember("fra"); // at another address: nobody asks it
+        fra = new ApiMember("fra"); // on a new port, so fra stays unreachable
         await().atMost(SOON)
                 .until(() ->
                         !MemberCluster.read(member("fra").content()).status().conditions().isEmpty()
@@ -132,7 +134,7 @@ class ExportsIT {
         await().atMost(SOON)
                 .untilAsserted(() ->
                         assertThat(slice().at("endpoints").toString())
-                                .as("the last that is known, since there is nobody else")
+                                .as("the last known endpoints are kept, because no other member exports the service")
                                 .contains("10.141.0.1", "\"ready\":true"));
 
         federation.write(Write.delete(member("fra").key(), member("fra").revision()));

@@ -34,6 +34,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+/**
+ * Tests the loops that connect to a member cluster, propagate objects and collect status, against an {@link ApiMember}.
+ */
 @Timeout(90)
 class MembersIT {
     private static final Duration SOON = Duration.ofSeconds(15);
@@ -178,7 +181,7 @@ class MembersIT {
 
         long applies = applies();
         await().pollDelay(Duration.ofSeconds(1)).atMost(SOON).until(() -> true);
-        assertThat(applies()).as("a status alone sends nothing").isEqualTo(applies);
+        assertThat(applies()).as("a status change does not trigger another apply").isEqualTo(applies);
     }
 
     @Test

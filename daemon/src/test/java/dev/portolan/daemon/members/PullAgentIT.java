@@ -44,7 +44,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 
-/** A real control node and agent, with a member whose endpoint leads nowhere without the tunnel. */
+/**
+ * Tests pull mode with a real control node and agent. The member's endpoint is unreachable except through the agent's tunnel.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PullAgentIT {
     private static final Duration SOON = Duration.ofSeconds(60);

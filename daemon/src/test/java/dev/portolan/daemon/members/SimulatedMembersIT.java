@@ -46,7 +46,9 @@ import java.util.OptionalDouble;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Three members that behave, far from each other, under the members' loops. */
+/**
+ * Tests the member loops against three simulated clusters with working controllers and cross-region latency.
+ */
 @Timeout(120)
 class SimulatedMembersIT {
     private static final Duration SOON = Duration.ofSeconds(30);

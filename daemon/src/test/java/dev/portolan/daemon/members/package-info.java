@@ -1,4 +1,6 @@
-/** Members over a real Kubernetes API: connecting, applying, observing. */
+/**
+ * Integration tests of the member loops over the Kubernetes API: connecting, propagating objects and collecting status.
+ */
 @NullMarked
 package dev.portolan.daemon.members;
 

@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/** The JVM compiles early what answers these: so they have to be questions, and to have answers. */
+/**
+ * Tests that the AOT training queries are valid and get answers; otherwise the JVM would profile the wrong code.
+ */
 @Timeout(60)
 class SampleQuestionsIT {
     @TempDir private Path folder;
@@ -56,7 +58,9 @@ class SampleQuestionsIT {
         }
     }
 
-    /** A method that is named otherwise by now would be part of another one again. */
+    /**
+ * The JVM ignores a {@code dontinline} directive for a renamed method, and would inline it again.
+ */
     @Test
     void whatTheCompilerIsToldOfIsThere() throws Exception {
         List<String> methods =

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The archive of classes has what answers a real question only if the sample has an answer. */
+/**
+ * Tests that the training catalog resolves its service; otherwise the AOT cache would lack the classes that answer real queries.
+ */
 class SampleStateTest {
     @Test
     void aResolverCanAnswerFromIt(@TempDir Path folder) {

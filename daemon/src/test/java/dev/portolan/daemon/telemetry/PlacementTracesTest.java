@@ -24,7 +24,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** What a collector is sent of a decision, over real HTTP. */
+/**
+ * Tests the span that an OTLP collector receives over HTTP for a scheduling decision.
+ */
 final class PlacementTracesTest {
     private static final Document PLACEMENT =
             Document.parse(

@@ -15,7 +15,9 @@ import java.util.Set;
  * Immutable.
  */
 final class DelegatedZones {
-    /** The zones of service discovery, which no delegation opens. */
+    /**
+ * The service discovery zones, which cannot be delegated.
+ */
     private static final List<String> RESERVED = List.of("clusterset.local", "cluster.local");
 
     private final Map<String, Set<String>> namespaces = new HashMap<>();

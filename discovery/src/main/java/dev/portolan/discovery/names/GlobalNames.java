@@ -24,7 +24,9 @@ import java.util.function.Function;
 public final class GlobalNames {
     public static final GlobalNames NONE = new GlobalNames(new DelegatedZones(List.of()));
 
-    /** The most refusals that are reported for one object. */
+    /**
+ * The maximum number of refusals reported for one object.
+ */
     public static final int MAX_REFUSALS = 10;
 
     private static final Size PER_NAME = new Size(256, 32_768);

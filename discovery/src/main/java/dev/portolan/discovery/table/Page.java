@@ -6,8 +6,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Some records in one array, which is never changed: their number, the hash and the end of each,
- * and then they themselves.
+ * Operations on one bucket of a {@link RecordTable}. A page is an immutable byte array: the record count, then the hash and end offset of each record, then the records. Header fields are little-endian 32-bit integers.
  */
 final class Page {
     static final byte[] EMPTY = new byte[4];
@@ -15,7 +14,6 @@ final class Page {
     private static final VarHandle INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Bytes that come from memory together. */
     private static final int LINE = 64;
 
     private Page() {}
@@ -36,12 +34,13 @@ final class Page {
         return (int) INT.get(page, 8 + 8 * index);
     }
 
-    /** Where the records begin. */
     private static int records(int count) {
         return 4 + 8 * count;
     }
 
-    /** The place of the record that begins with a key, or -1. */
+    /**
+ * Returns the index of the record that starts with the key, or -1.
+ */
     static int find(byte[] page, int hash, byte[] key) {
         fetch(page);
         int count = count(page);
@@ -58,20 +57,21 @@ final class Page {
     }
 
     /**
-     * Reads a byte of each cache line: these the processor waits for together, and would else wait
-     * for the record when it has the hash.
-     */
+ * Reads one byte of each cache line, so that the CPU loads them in parallel. Otherwise a lookup would stall on the header and again on the record.
+ */
     private static void fetch(byte[] page) {
         int sum = 0;
         for (int at = 0; at < page.length; at += LINE) {
             sum += page[at];
         }
-        if (sum == Integer.MIN_VALUE) { // nothing is read of which nothing depends
-            throw new IllegalStateException("no page is that large");
+        if (sum == Integer.MIN_VALUE) { // Uses the sum, or the JIT would remove the reads.
+            throw new IllegalStateException("record page is impossibly large");
         }
     }
 
-    /** With a record more. */
+    /**
+ * Returns a copy with the record appended.
+ */
     static byte[] with(byte[] page, int hash, byte[] record) {
         int count = count(page);
         int before = page.length - records(count);
@@ -86,7 +86,9 @@ final class Page {
         return next;
     }
 
-    /** With another record in the place of one. */
+    /**
+ * Returns a copy with the record at the index replaced.
+ */
     static byte[] replaced(byte[] page, int index, byte[] record) {
         int count = count(page);
         int start = start(page, index);
@@ -102,7 +104,9 @@ final class Page {
         return next;
     }
 
-    /** With those records alone whose hash has, or has not, a bit. */
+    /**
+ * Returns a copy with only the records whose hash bit equals {@code isSet}. Used to split a page.
+ */
     static byte[] half(byte[] page, int bit, boolean isSet) {
         int count = count(page);
         int kept = 0;

@@ -3,7 +3,9 @@ package dev.portolan.discovery.table;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Reads what {@link RecordWriter} wrote, in the same order. For one thread. */
+/**
+ * A sequential decoder for the fields that {@link RecordWriter} encodes. Not thread-safe.
+ */
 public final class RecordReader {
     private final byte[] bytes;
     private final int end;
@@ -38,7 +40,9 @@ public final class RecordReader {
         }
     }
 
-    /** A number that is known to fit. */
+    /**
+ * Reads a varint that is known to fit into an int.
+ */
     public int readCount() {
         return (int) readNumber();
     }
@@ -50,12 +54,16 @@ public final class RecordReader {
         return text;
     }
 
-    /** Another reader of what is left to read here. */
+    /**
+ * Returns an independent reader at the same position.
+ */
     public RecordReader rest() {
         return new RecordReader(bytes, at, end);
     }
 
-    /** A reader of the next bytes alone, which this one passes over. */
+    /**
+ * Returns a reader for the next {@code length} bytes, and skips them in this one.
+ */
     public RecordReader slice(int length) {
         var slice = new RecordReader(bytes, at, at + length);
         at += length;
@@ -72,7 +80,9 @@ public final class RecordReader {
         return read;
     }
 
-    /** What is left to read: a copy. */
+    /**
+ * Returns a copy of the remaining bytes.
+ */
     public byte[] readRest() {
         return readBytes(end - at);
     }

@@ -11,8 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Records by the bytes that they begin with, as they were at one moment. No key may be the
- * beginning of another one. Immutable.
+ * An immutable hash table of binary records, each of which starts with its key. No key may be a prefix of another. {@link TableBuilder} creates new versions that share unchanged pages.
  */
 public final class RecordTable {
     public static final RecordTable EMPTY = new TableBuilder().build();
@@ -23,7 +22,9 @@ public final class RecordTable {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Pages, {@link #SEGMENT} of them in each. */
+    /**
+ * The pages, in segments of {@link #SEGMENT}, so that an update copies few references.
+ */
     private final byte[][][] segments;
 
     private final int pages;
@@ -41,7 +42,9 @@ public final class RecordTable {
         return size;
     }
 
-    /** The record that begins with a key, from after the key; null where there is none. */
+    /**
+ * Returns a reader positioned after the key of the matching record, or null if there is none.
+ */
     public @Nullable RecordReader find(byte[] key) {
         int hash = hash(key, seed);
         byte[] page = page(pageOf(hash, pages));
@@ -52,7 +55,9 @@ public final class RecordTable {
                         page, Page.start(page, index) + key.length, Page.end(page, index));
     }
 
-    /** The records whose keys have this hash, keys included: nearly always one. */
+    /**
+ * Returns the whole records whose keys have this hash. More than one is rare.
+ */
     public List<RecordReader> withHash(int hash) {
         byte[] page = page(pageOf(hash, pages));
         List<RecordReader> found = new ArrayList<>(1);
@@ -64,7 +69,9 @@ public final class RecordTable {
         return found;
     }
 
-    /** Hands over all records, keys included, in no order. */
+    /**
+ * Visits every record, including its key, in no particular order.
+ */
     public void forEach(Consumer<RecordReader> use) {
         for (int number = 0; number < pages; number++) {
             byte[] page = page(number);
@@ -74,7 +81,9 @@ public final class RecordTable {
         }
     }
 
-    /** Hands over what {@link #read} makes the same table of. */
+    /**
+ * Serializes the table as chunks for {@link #read}.
+ */
     public void write(Consumer<byte[]> parts) {
         var head = new RecordWriter();
         head.putNumber(pages);
@@ -87,8 +96,9 @@ public final class RecordTable {
     }
 
     /**
-     * @param parts gives the next one each time; they belong to the table from then on
-     */
+ * Restores a table.
+ * @param parts returns the next chunk on each call; the table takes ownership of the arrays
+ */
     public static RecordTable read(Supplier<byte[]> parts) {
         RecordReader head = RecordReader.of(parts.get());
         int pages = head.readCount();
@@ -118,16 +128,17 @@ public final class RecordTable {
     }
 
     /**
-     * The page of a hash while there are so many: one more page takes over half of one other
-     * (Litwin, <i>Linear Hashing</i>, 1980).
-     */
+ * Returns the page index for a hash. Adding a page splits only one existing page (Litwin, <i>Linear Hashing</i>, 1980).
+ */
     static int pageOf(int hash, int pages) {
         int half = Integer.highestOneBit(pages);
         int page = hash & ((half << 1) - 1);
         return page < pages ? page : page - half;
     }
 
-    /** Stays the same: it stands in files. */
+    /**
+ * Hashes a key. Do not change the function: its results are stored in files.
+ */
     static int hash(byte[] key, long seed) {
         long hash = seed ^ (key.length * 0x9E3779B97F4A7C15L);
         int at = 0;

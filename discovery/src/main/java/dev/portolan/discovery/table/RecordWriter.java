@@ -4,8 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Puts a record together. Numbers take as few bytes as they need (LEB128). For one thread; used
- * again after {@link #clear}.
+ * A growable buffer that encodes the fields of a binary record. Reusable after {@link #clear}. Not thread-safe.
  */
 public final class RecordWriter {
     private byte[] bytes = new byte[256];
@@ -24,7 +23,9 @@ public final class RecordWriter {
         bytes[length++] = (byte) value;
     }
 
-    /** From 0 up; a negative number takes ten bytes. */
+    /**
+ * Appends an unsigned LEB128 varint. A negative value takes ten bytes.
+ */
     public void putNumber(long value) {
         grow(10);
         long left = value;

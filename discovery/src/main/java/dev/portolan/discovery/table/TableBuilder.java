@@ -6,16 +6,19 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
- * Makes tables, each from the one before: what has not changed is shared between them. A change
- * copies one page, and once for each table a segment of references. For one thread.
+ * A copy-on-write builder for successive versions of a {@link RecordTable}. A change copies one page; the first change to a segment after a build also copies that segment's references. Not thread-safe.
  */
 public final class TableBuilder {
-    /** Records in a page, on average: more are slower to change, fewer take more memory. */
+    /**
+ * The average load of a page. A higher value slows updates; a lower one takes more memory.
+ */
     private static final int FILL = 12;
 
     private byte[][][] segments;
 
-    /** Whether a segment belongs to this builder alone, and may be changed. */
+    /**
+ * True for each segment that no built table shares, and that may therefore be modified in place.
+ */
     private boolean[] own;
 
     private int pages;
@@ -32,7 +35,9 @@ public final class TableBuilder {
         this.segments[0][0] = Page.EMPTY;
     }
 
-    /** Goes on from a table. */
+    /**
+ * Creates a builder that starts with the table's contents.
+ */
     public TableBuilder(RecordTable table) {
         this();
         int needed = (table.pages() + RecordTable.SEGMENT - 1) >>> RecordTable.SEGMENT_BITS;
@@ -47,16 +52,17 @@ public final class TableBuilder {
         }
     }
 
-    /** The record that begins with a key, from after the key; null where there is none. */
+    /**
+ * Returns a reader positioned after the key of the matching record, or null if there is none.
+ */
     public @Nullable RecordReader find(byte[] key) {
         return new RecordTable(segments, pages, size, seed).find(key);
     }
 
     /**
-     * Puts a record in, or in the place of the one with the same key.
-     *
-     * @param record begins with the key
-     */
+ * Inserts or replaces a record.
+ * @param record must start with the key
+ */
     public void put(byte[] key, byte[] record) {
         int hash = hash(key);
         int number = RecordTable.pageOf(hash, pages);
@@ -73,7 +79,9 @@ public final class TableBuilder {
         }
     }
 
-    /** Takes a record out, if it is there. */
+    /**
+ * Removes a record if it exists.
+ */
     public void remove(byte[] key) {
         int hash = hash(key);
         int number = RecordTable.pageOf(hash, pages);
@@ -84,7 +92,9 @@ public final class TableBuilder {
         }
     }
 
-    /** What has been put in so far. */
+    /**
+ * Returns an immutable snapshot. The builder remains usable.
+ */
     public RecordTable build() {
         Arrays.fill(own, false);
         return new RecordTable(segments.clone(), pages, size, seed);
@@ -97,7 +107,9 @@ public final class TableBuilder {
         return RecordTable.hash(key, seed);
     }
 
-    /** One page more, with half of what another one has. */
+    /**
+ * Adds a page by splitting the next one in linear-hashing order.
+ */
     private void split() {
         int half = Integer.highestOneBit(pages);
         int from = pages - half;

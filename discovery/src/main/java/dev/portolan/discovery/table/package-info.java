@@ -1,6 +1,5 @@
 /**
- * Many small records in little memory: byte strings in pages that are found by hash, and changed by
- * making new pages.
+ * A memory-efficient, copy-on-write hash table for many small binary records.
  */
 @NullMarked
 package dev.portolan.discovery.table;

@@ -33,7 +33,9 @@ class RecordTableTest {
         assertThat(reader.hasMore()).isFalse();
     }
 
-    /** Against a map, with a table taken now and then that must not change any more. */
+    /**
+ * Applies random operations to the table and to a HashMap, and compares periodic snapshots at the end.
+ */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void isAMapWhoseOldVersionsStay(long seed) {

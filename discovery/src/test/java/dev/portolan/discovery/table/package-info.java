@@ -1,4 +1,6 @@
-/** Tests of the tables beside their model. */
+/**
+ * Tests of the record table against a reference map.
+ */
 @NullMarked
 package dev.portolan.discovery.table;
 

@@ -26,15 +26,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Keeps the catalogue current from this node's own copy of the store: lists once, then watches, and
- * publishes what has changed after at most {@link #DEBOUNCE}. When the watch ends it lists again;
- * until that succeeds the last catalogue stays, and an older one never takes the place of a newer
- * one. While a member starts slowly each of its steps is published too. One virtual thread
- * publishes; the store's watch thread takes changes in; a third one asks every second whether the
- * state is still known to be the newest.
+ * A list-and-watch cache of the service catalog, like a Kubernetes informer.
+ * 
+ * <p>Changes are published within {@link #DEBOUNCE}, and so is each step of a member cluster's slow start. When the watch ends, the informer lists again and serves the last catalog in the meantime. An older revision never replaces a newer one.
+ * 
+ * <p>Three threads are involved: the store's watch thread applies events, one virtual thread publishes, and another checks every second that the state is still up to date.
  */
 public final class CatalogFeed implements CatalogSource, AutoCloseable {
-    /** How long changes are collected before they are published together. */
+    /**
+ * The window in which changes are batched into one new catalog.
+ */
     static final Duration DEBOUNCE = Duration.ofMillis(10);
 
     private static final Logger log = LoggerFactory.getLogger(CatalogFeed.class);
@@ -48,7 +49,9 @@ public final class CatalogFeed implements CatalogSource, AutoCloseable {
     private final InstantSource clock;
     private final Semaphore changed = new Semaphore(0);
 
-    /** The whole state, from the source. */
+    /**
+ * Released after each full list, so that the confirmation thread runs immediately.
+ */
     private final Semaphore isRead = new Semaphore(0);
 
     private final Thread thread;
@@ -58,7 +61,9 @@ public final class CatalogFeed implements CatalogSource, AutoCloseable {
     private volatile boolean closed;
     private volatile boolean stale;
 
-    /** When it was last known to be the newest, in {@link System#nanoTime}. */
+    /**
+ * The {@link System#nanoTime} at which the catalog was last confirmed to be up to date.
+ */
     private volatile long confirmed = System.nanoTime();
 
     private CatalogFeed(CatalogObjects source, SlowStart slowStart, InstantSource clock) {
@@ -70,15 +75,16 @@ public final class CatalogFeed implements CatalogSource, AutoCloseable {
         this.thread = Thread.ofVirtual().name("dns-catalog-feed").unstarted(this::run);
     }
 
-    /** Starts to follow a store, with nobody that starts slowly; returns at once. */
+    /**
+ * Starts watching a store in the background, with slow start disabled.
+ */
     public static CatalogFeed start(ResourceStore store) {
         return start(CatalogObjects.in(store), SlowStart.NONE, () -> Instant.EPOCH);
     }
 
     /**
-     * Starts to follow; returns at once. What was kept is read meanwhile: whoever asks for the
-     * catalogue before that waits for it.
-     */
+ * Starts watching a source in the background. If the source has a cache file, {@link #current()} blocks until that file is loaded.
+ */
     public static CatalogFeed start(
             CatalogObjects source, SlowStart slowStart, InstantSource clock) {
         var feed = new CatalogFeed(source, slowStart, clock);
@@ -97,7 +103,7 @@ public final class CatalogFeed implements CatalogSource, AutoCloseable {
         if (read.isPresent()) {
             Duration age = source.kept().get().age(clock.instant());
             confirmed = System.nanoTime() - age.toNanos();
-            stale = true; // until somebody says that it is the newest
+            stale = true; // until the first confirmation
             current = read.get();
             log.info("event=dns.catalog.from-disk revision={} age={}", revision(), age);
         }
@@ -117,7 +123,7 @@ public final class CatalogFeed implements CatalogSource, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("what was kept cannot be read", e.getCause());
+            throw new IllegalStateException("cannot load the catalog cache file", e.getCause());
         }
     }
 
@@ -183,7 +189,7 @@ public final class CatalogFeed implements CatalogSource, AutoCloseable {
                 follow();
             } catch (StoreException e) {
                 if (current == null && e.reason() == StoreException.Reason.UNAVAILABLE) {
-                    // A new node: it will have a state in a moment, and not before others have.
+                    // A new node receives its state shortly, so poll without growing the backoff.
                     if (!awaited) {
                         log.info("event=dns.catalog.awaited detail=\"{}\"", e.getMessage());
                     }
@@ -216,8 +222,7 @@ public final class CatalogFeed implements CatalogSource, AutoCloseable {
         start.objects().forEach(fold::put);
         if (revision().isAfter(start.revision())) {
             log.warn(
-                    "event=dns.catalog.older revision={} known={} detail=\"what is known stays"
-                            + " until there is something newer\"",
+                    "event=dns.catalog.older revision={} known={} detail=\"keeping the current catalog until the source catches up\"",
                     start.revision(),
                     revision());
         }
@@ -270,7 +275,9 @@ public final class CatalogFeed implements CatalogSource, AutoCloseable {
         return twice.compareTo(LAST_RETRY) > 0 ? LAST_RETRY : twice;
     }
 
-    /** The state of one run of the watch. Its lock guards everything in it. */
+    /**
+ * The catalog under construction during one watch. The lock guards all fields.
+ */
     private final class Fold implements WatchListener {
         private final ReentrantLock lock = new ReentrantLock();
         private final CatalogBuilder builder = new CatalogBuilder(slowStart);
@@ -313,9 +320,8 @@ public final class CatalogFeed implements CatalogSource, AutoCloseable {
         }
 
         /**
-         * An object that cannot be read is left as it was before: one bad object must not empty a
-         * zone.
-         */
+ * Adds or updates an object. An unreadable object keeps its previous version, so that it cannot empty a zone.
+ */
         void put(StoredObject object) {
             take(object, () -> builder.put(object));
         }

@@ -17,21 +17,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the objects that the catalogue is made of come from: this node's own copy of the state, or
- * a control cluster elsewhere. Used by one thread.
+ * Lists and watches the objects from which the service catalog is built, either in this node's store or in a remote control cluster. One thread lists and watches.
  */
 public interface CatalogObjects {
     /**
-     * All of them as they were at one revision.
-     *
-     * @throws StoreException when they cannot be read now
-     */
+ * Lists all objects at a single revision.
+ * @throws StoreException if the objects cannot be read now
+ */
     State read() throws InterruptedException;
 
     /**
-     * Where the catalogue is kept for the time when nobody can be asked; empty where that is not
-     * needed.
-     */
+ * Returns the file to serve from while the source is unreachable, or empty if none is needed.
+ */
     default Optional<KeptCatalog> kept() {
         return Optional.empty();
     }
@@ -44,19 +41,19 @@ public interface CatalogObjects {
     }
 
     /**
-     * Sends every change after the state that was read last, until closed.
-     *
-     * @throws StoreException when that is too long ago
-     */
+ * Watches for changes after the most recent listing, until the subscription is closed.
+ * @throws StoreException if the revision of that listing has expired
+ */
     ResourceStore.Subscription watch(WatchListener listener);
 
     /**
-     * Whether somebody who knows the newest state can still be reached. May wait for some seconds;
-     * is asked now and then, by a thread of its own.
-     */
+ * Returns true if a quorum, or a node that is backed by one, is reachable. A separate thread calls this periodically, and the call may block for several seconds.
+ */
     boolean isConfirmed();
 
-    /** Those of a store. */
+    /**
+ * Returns an implementation that reads this node's copy of a store.
+ */
     static CatalogObjects in(ResourceStore store) {
         return new CatalogObjects() {
             private Revision from = Revision.ZERO;
@@ -90,9 +87,8 @@ public interface CatalogObjects {
     }
 
     /**
-     * Hands on what comes first at once, and what follows together: a thread that wakes for each of
-     * a thousand changes in a second costs those who answer more than the changes do.
-     */
+ * A listener that delivers events immediately and then sleeps, so that later events arrive as one batch. At a thousand changes per second, waking up for each would slow the query threads more than applying the changes does.
+ */
     record Gathering(WatchListener listener) implements WatchListener {
         @Override
         public void onEvents(List<WatchEvent> events) {

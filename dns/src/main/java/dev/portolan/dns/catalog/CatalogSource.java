@@ -6,23 +6,25 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where the plugins take the catalogue from, for every query anew. Blocks at most while a node that
- * starts reads what it has kept; safe for use by many threads.
+ * Provides the current service catalog to plugins, which fetch it for every query. Thread-safe. Blocks only at startup, while the cache file is being loaded.
  */
 @FunctionalInterface
 public interface CatalogSource {
-    /** The newest catalogue; empty until the first one is complete, and then never again. */
+    /**
+ * Returns the latest catalog. The result is empty only until the first one has been built.
+ */
     Optional<ServiceCatalog> current();
 
     /**
-     * Whether nobody can say any more that it is the newest: there is no quorum, or no connection
-     * to it. It is answered from all the same.
-     */
+ * Returns true if the catalog may be out of date because no quorum exists or is reachable. A stale catalog is still served.
+ */
     default boolean isStale() {
         return !staleness().isZero();
     }
 
-    /** For how long nobody could; zero while somebody can. */
+    /**
+ * Returns the time since a stale catalog was last confirmed, or zero if it is not stale.
+ */
     default Duration staleness() {
         return Duration.ZERO;
     }

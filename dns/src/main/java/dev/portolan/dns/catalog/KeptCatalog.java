@@ -32,10 +32,9 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * The newest catalogue in a file, for a name server that is started while nobody is there to ask.
- * The file is replaced as a whole, at most every {@link #PAUSE}, by a thread of its own. It has a
- * mark, the parts with their lengths, -1, and a checksum (CRC-32C). Its time of change is when the
- * state in it was last known to be the newest.
+ * An on-disk copy of the latest service catalog, so that a name server can start while the control cluster is unreachable. A background thread replaces the file atomically, at most once per {@link #PAUSE}.
+ * 
+ * <p>The file consists of a magic string, length-prefixed chunks, the terminator -1 and a CRC-32C. The modification time records when the content was last confirmed to be up to date.
  */
 public final class KeptCatalog implements AutoCloseable {
     static final Duration PAUSE = Duration.ofSeconds(10);
@@ -52,21 +51,27 @@ public final class KeptCatalog implements AutoCloseable {
     private volatile @Nullable ServiceCatalog newest;
     private volatile @Nullable ServiceCatalog written;
 
-    /** When the file's time was last set, in {@link System#nanoTime}. */
+    /**
+ * The {@link System#nanoTime} at which the modification time was last set.
+ */
     private volatile long marked = System.nanoTime() - PAUSE.toNanos();
 
     private KeptCatalog(Path file) {
         this.file = file;
     }
 
-    /** Begins to keep; the file need not be there. */
+    /**
+ * Starts the writer thread. The file need not exist.
+ */
     public static KeptCatalog in(Path file) {
         var kept = new KeptCatalog(file);
         kept.thread.start();
         return kept;
     }
 
-    /** What the file has; empty where there is none, or it is damaged, which is logged. */
+    /**
+ * Returns the stored catalog, or empty if the file is missing or corrupt. Corruption is logged.
+ */
     public Optional<ServiceCatalog> read() {
         if (!Files.exists(file)) {
             return Optional.empty();
@@ -78,15 +83,16 @@ public final class KeptCatalog implements AutoCloseable {
                                 new BufferedInputStream(Files.newInputStream(file), BUFFER),
                                 sum))) {
             if (!Arrays.equals(in.readNBytes(MARK.length), MARK)) {
-                throw new IOException("not a file of names");
+                throw new IOException("not a catalog cache file");
             }
             ServiceCatalog catalog = CatalogImage.read(() -> part(in));
             if (in.readInt() != -1 || (int) sum.getValue() != in.readInt()) {
-                throw new IOException("the checksum is not that of the content");
+                throw new IOException("checksum mismatch");
             }
             return Optional.of(catalog);
         } catch (IOException | RuntimeException e) {
-            // Whatever a damaged file leads to: it is no more than a copy.
+            // Corrupt data can cause any exception. None is fatal, because the file is only a
+            // cache.
             LOG.warn("event=dns.state.unreadable file={} cause=\"{}\"", file, e.toString());
             return Optional.empty();
         }
@@ -97,7 +103,7 @@ public final class KeptCatalog implements AutoCloseable {
             int length = in.readInt();
             byte[] part = in.readNBytes(Math.max(0, length));
             if (part.length != length) {
-                throw new EOFException("the file ends too early");
+                throw new EOFException("the file is truncated");
             }
             return part;
         } catch (IOException e) {
@@ -106,8 +112,8 @@ public final class KeptCatalog implements AutoCloseable {
     }
 
     /**
-     * For how long nobody has known what the file has to be the newest; zero if that is unknown.
-     */
+ * Returns the time since the content was last confirmed, or zero if that is unknown.
+ */
     public Duration age(Instant now) {
         try {
             Instant then = Files.getLastModifiedTime(file).toInstant();
@@ -119,7 +125,9 @@ public final class KeptCatalog implements AutoCloseable {
         }
     }
 
-    /** Notes that what was given to {@link #keep} last is the newest; may be called often. */
+    /**
+ * Records that the catalog last passed to {@link #keep} is up to date, provided that it has been written. Rate-limited, so frequent calls are cheap.
+ */
     public void confirm(Instant now) {
         long nanos = System.nanoTime();
         if (nanos - marked < PAUSE.toNanos() || newest == null || newest != written) {
@@ -133,7 +141,9 @@ public final class KeptCatalog implements AutoCloseable {
         }
     }
 
-    /** Has this written soon, unless a newer one comes before that. */
+    /**
+ * Queues a catalog for writing, replacing any that is still queued.
+ */
     public void keep(ServiceCatalog catalog) {
         newest = catalog;
         changed.release();
@@ -154,7 +164,9 @@ public final class KeptCatalog implements AutoCloseable {
         }
     }
 
-    /** What cannot be written is only logged. */
+    /**
+ * Writes the latest catalog unless it is already on disk. Failures are only logged.
+ */
     private void write() {
         ServiceCatalog catalog = newest;
         if (catalog == null || catalog == written) {
@@ -203,14 +215,16 @@ public final class KeptCatalog implements AutoCloseable {
         }
     }
 
-    /** Writes what is newest, for a bounded time. */
+    /**
+ * Flushes the latest catalog, waiting at most {@link #LAST_WRITE}.
+ */
     @Override
     public void close() {
         closing.countDown();
         changed.release();
         try {
             if (!thread.join(LAST_WRITE)) {
-                LOG.warn("event=dns.state.unwritten file={} cause=\"it takes too long\"", file);
+                LOG.warn("event=dns.state.unwritten file={} cause=\"timed out\"", file);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

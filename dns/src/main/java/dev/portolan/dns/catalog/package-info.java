@@ -1,6 +1,5 @@
 /**
- * How the catalogue of services reaches the plugins: by one volatile reference, kept current by a
- * watch on the store.
+ * Supplies the service catalog to the DNS plugins. A watch on the store keeps the catalog current, and plugins read it through one volatile reference.
  */
 @NullMarked
 package dev.portolan.dns.catalog;

@@ -14,11 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * A Corefile that has been read: what CoreDNS would make of the text, with imports and variables
- * replaced. Whether its directives make sense is checked when a server is planned from it.
- *
- * @param name as it stands in messages
- * @param path where it was read from and can be read again, if it was a file
+ * A parsed Corefile, with imports and variables expanded. The arguments of its directives are validated later, when the plugins are set up.
+ * @param name the file name for error messages
+ * @param path the source file, if any, for reloading
  */
 public record Corefile(String name, Optional<Path> path, List<ServerBlock> blocks) {
     private static final String DEFAULT_NAME = "Corefile";
@@ -28,10 +26,9 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
     }
 
     /**
-     * Reads a file, and the files that it imports.
-     *
-     * @throws CorefileException when it cannot be read or is no Corefile
-     */
+ * Parses a file and its imports.
+ * @throws CorefileException if the file is unreadable or has a syntax error
+ */
     public static Corefile read(Path path) {
         String text;
         try {
@@ -46,10 +43,9 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
     }
 
     /**
-     * Reads text; imports are relative to the working folder.
-     *
-     * @throws CorefileException when it is no Corefile
-     */
+ * Parses text. Imports are relative to the working directory.
+ * @throws CorefileException on a syntax error
+ */
     public static Corefile parse(String text) {
         return new Corefile(
                 DEFAULT_NAME,
@@ -57,7 +53,9 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
                 parse(DEFAULT_NAME, text, Directives.NAMES::contains, System.getenv()));
     }
 
-    /** What CoreDNS serves without a Corefile. */
+    /**
+ * Returns the configuration that CoreDNS uses when it has no Corefile.
+ */
     public static Corefile whoami() {
         return parse(".:53 {\n whoami\n log\n}\n");
     }
@@ -74,9 +72,8 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
     }
 
     /**
-     * A digest of what was parsed, imports and variables included: comments and spaces do not
-     * change it.
-     */
+ * Returns the SHA-512 digest of the expanded tokens. Comments and whitespace do not affect it.
+ */
     public String digest() {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-512");
@@ -86,7 +83,7 @@ public record Corefile(String name, Optional<Path> path, List<ServerBlock> block
             }
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-512", e);
+            throw new IllegalStateException("this JVM does not support SHA-512", e);
         }
     }
 

@@ -3,7 +3,9 @@ package dev.portolan.dns.corefile;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A Corefile that cannot be served, with everything that was found wrong in it. */
+/**
+ * Thrown if a Corefile is invalid. Lists all errors that were found.
+ */
 public final class CorefileException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient List<Problem> problems;
@@ -17,7 +19,9 @@ public final class CorefileException extends RuntimeException {
         this(List.of(problem));
     }
 
-    /** Never empty. */
+    /**
+ * Returns the errors; there is at least one.
+ */
     public List<Problem> problems() {
         return problems;
     }

@@ -4,8 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes directives of the words that the parser has collected under one name. Braces are known to
- * match.
+ * An iterator that groups the tokens collected under one directive name into {@link Directive}s. The parser has already checked that braces match.
  */
 final class DirectiveReader {
     private final List<Token> tokens;

@@ -6,14 +6,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Every directive that a Corefile may have, in the order in which CoreDNS 1.14.7 chains them (its
- * {@code plugin.cfg}).
+ * The directives that the parser accepts, in the plugin order of CoreDNS 1.14.7 ({@code plugin.cfg}).
  */
 public final class Directives {
     /**
-     * In the order of the chain; {@code multicluster}, {@code portolan} and {@code globalname}
-     * stand where CoreDNS's external list has it, and {@code strict} before all that it changes.
-     */
+ * The names in chain order. {@code multicluster}, {@code portolan} and {@code globalname} take the position of CoreDNS's external multicluster plugin. {@code strict} precedes all plugins that it affects.
+ */
     public static final List<String> ORDER =
             List.of(
                     "strict",

@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Reads the files that a Corefile imports, by name or by a pattern with at most one {@code *} and
- * one {@code ?}.
+ * A loader for the files that a Corefile imports, by name or by a glob with at most one {@code *} and one {@code ?}.
  */
 final class Imports {
     private static final Logger log = LoggerFactory.getLogger(Imports.class);
@@ -23,7 +22,9 @@ final class Imports {
 
     private int count;
 
-    /** An import that cannot be done; the message is for the Corefile's author. */
+    /**
+ * Thrown if an import fails. The message is shown to the author of the Corefile.
+ */
     static final class Refusal extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -32,16 +33,17 @@ final class Imports {
         }
     }
 
-    /** How many imports there were. */
+    /**
+ * Returns the number of file imports so far.
+ */
     int count() {
         return count;
     }
 
     /**
-     * The words of every file that matches, in the order of their names.
-     *
-     * @param importer the file that asks; relative names are relative to its folder
-     */
+ * Returns the tokens of all matching files, ordered by file name.
+ * @param importer the importing file; relative paths start at its directory
+ */
     List<Token> load(Path importer, String what) throws Refusal {
         count++;
         String pattern = absolute(importer, what);

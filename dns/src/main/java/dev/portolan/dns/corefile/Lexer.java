@@ -4,9 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits text into words as CoreDNS does. Quotes count at the start of a word only and know one
- * escape, {@code \"}; {@code #} starts a comment anywhere, but inside of a word it reaches to the
- * next white space only.
+ * The Corefile tokenizer, compatible with CoreDNS. A quote is special only at the start of a token, and the only escape is {@code \"}. {@code #} starts a comment anywhere, but a comment inside a token ends at the next whitespace.
  */
 final class Lexer {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -33,7 +31,9 @@ final class Lexer {
         return lexer.tokens;
     }
 
-    /** Moves to the first character of the next word; false at the end of the text. */
+    /**
+ * Advances to the start of the next token. Returns false at the end of the text.
+ */
     private boolean skipToWord() {
         boolean comment = false;
         for (; position < text.length(); position++) {
@@ -76,7 +76,9 @@ final class Lexer {
         tokens.add(new Token(file, start, word.toString()));
     }
 
-    /** An unclosed quote runs to the end of the text. */
+    /**
+ * Reads a quoted token. An unclosed quote extends to the end of the text.
+ */
     private void quotedWord() {
         var word = new StringBuilder();
         int start = line;
@@ -103,7 +105,9 @@ final class Lexer {
         }
     }
 
-    /** White space in Unicode's sense. */
+    /**
+ * Returns true for Unicode whitespace.
+ */
     private static boolean isSpace(char c) {
         return (c >= '\t' && c <= '\r') || c == '\u0085' || Character.isSpaceChar(c);
     }

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Groups words into server blocks. Bug-compatible with CoreDNS's parser, message by message; see
- * the cases in this module's tests. Stops at the first problem, since nothing after it can be
- * trusted.
+ * The parser that groups Corefile tokens into server blocks. Bug-compatible with CoreDNS, including its error messages; see the conformance tests. Stops at the first error, because later ones would be unreliable.
  */
 final class Parser {
-    /** How many snippets, and how many files, one Corefile may import. */
+    /**
+ * The limit on imports per Corefile, counted separately for snippets and files.
+ */
     private static final int MAX_IMPORTS = 10_000;
 
     private final String file;
@@ -41,8 +41,9 @@ final class Parser {
     }
 
     /**
-     * @throws CorefileException at the first thing that is no Corefile
-     */
+ * Parses all server blocks.
+ * @throws CorefileException at the first syntax error
+ */
     List<ServerBlock> parse() {
         List<ServerBlock> blocks = new ArrayList<>();
         while (advance()) {
@@ -51,7 +52,9 @@ final class Parser {
         return List.copyOf(blocks);
     }
 
-    /** One server block; empty where it was a snippet. */
+    /**
+ * Reads a server block. Returns empty if it was a snippet definition.
+ */
     private Optional<ServerBlock> block() {
         List<Token> keys = new ArrayList<>();
         Map<String, List<Token>> directives = new LinkedHashMap<>();
@@ -66,7 +69,9 @@ final class Parser {
         return Optional.of(new ServerBlock(keys, directives));
     }
 
-    /** Reads keys up to the brace or the end of their line; false when the text ended there. */
+    /**
+ * Reads keys up to the opening brace or the end of the line. Returns false at the end of the input.
+ */
     private boolean readKeys(List<Token> keys) {
         boolean expectAnother = false;
         while (true) {
@@ -151,7 +156,9 @@ final class Parser {
         return false;
     }
 
-    /** The braces may be left out: then the rest of the file is the block. */
+    /**
+ * Reads the directives of a block. A block without braces extends to the end of the file.
+ */
     private void readContents(Map<String, List<Token>> directives) {
         boolean braces = text().equals("{");
         if (!braces) {
@@ -208,7 +215,9 @@ final class Parser {
         }
     }
 
-    /** Puts what is imported in place of the import; the cursor is on its first word afterwards. */
+    /**
+ * Replaces the import with the imported tokens, and moves the cursor to the first of them.
+ */
     private void runImport() {
         if (!advanceOnLine()) {
             throw wrongArguments();

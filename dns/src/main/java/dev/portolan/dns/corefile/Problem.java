@@ -1,11 +1,12 @@
 package dev.portolan.dns.corefile;
 
 /**
- * Something wrong in a Corefile, at a place. Prints as CoreDNS prints it: {@code Corefile:3 - Error
- * during parsing: …}.
+ * An error at a line of a Corefile. Prints in CoreDNS's format: {@code Corefile:3 - Error during parsing: …}.
  */
 public record Problem(String file, int line, String message) {
-    /** What a parser or a plugin's set-up has against a word. */
+    /**
+ * Creates a parse error at the position of a token.
+ */
     public static Problem at(Token token, String message) {
         return new Problem(token.file(), token.line(), "Error during parsing: " + message);
     }

@@ -11,8 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The zones of the reverse tree that a network covers (RFC 1035 §3.5, RFC 3596 §2.5). A mask
- * between two labels makes as many zones as it takes: {@code 192.168.0.0/23} is two.
+ * Conversions between IP networks and reverse DNS names (RFC 1035 §3.5, RFC 3596 §2.5). A prefix that does not end on a label boundary covers several zones: {@code 192.168.0.0/23} covers two.
  */
 public final class ReverseZones {
     private static final Pattern NETWORK =
@@ -20,7 +19,9 @@ public final class ReverseZones {
 
     private ReverseZones() {}
 
-    /** Empty where {@code text} is not {@code ADDRESS/BITS} with a whole address. */
+    /**
+ * Returns the reverse zones of a network, or empty unless {@code text} is {@code ADDRESS/BITS} with a complete address.
+ */
     public static Optional<List<DomainName>> of(String text) {
         var matcher = NETWORK.matcher(text);
         if (!matcher.matches()) {
@@ -40,13 +41,17 @@ public final class ReverseZones {
         }
     }
 
-    /** The name under which an address has its PTR records. */
+    /**
+ * Returns the owner name of an address's PTR records.
+ */
     public static DomainName nameOf(byte[] address) {
         int step = address.length == 4 ? 8 : 4;
         return zone(new BigInteger(1, address), address.length * 8, address.length * 8, step);
     }
 
-    /** The address that a name in the reverse tree stands for, if it is one with all its labels. */
+    /**
+ * Returns the address that a reverse name encodes, or empty if the name is incomplete or invalid.
+ */
     public static Optional<byte[]> addressOf(DomainName name) {
         boolean four = name.isWithin(IPV4) && name.labelCount() == 6;
         boolean six = name.isWithin(IPV6) && name.labelCount() == 34;

@@ -6,11 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A server block: what it serves and the directives in it. The words of a directive that stands in
- * it several times follow one another; the order of different directives has no meaning.
- *
- * @param keys with environment variables replaced
- * @param directives the words of each directive, its name first
+ * A parsed server block. The tokens of a repeated directive are concatenated. The order of different directives does not matter.
+ * @param keys the zones and addresses before the brace, with environment variables expanded
+ * @param directives the tokens of each directive, starting with its name
  */
 public record ServerBlock(List<Token> keys, Map<String, List<Token>> directives) {
     public ServerBlock {
@@ -20,7 +18,9 @@ public record ServerBlock(List<Token> keys, Map<String, List<Token>> directives)
         directives = java.util.Collections.unmodifiableMap(copy);
     }
 
-    /** Each time that a directive stands in the block, in order. */
+    /**
+ * Returns all occurrences of a directive, in source order.
+ */
     public List<Directive> named(String name) {
         List<Directive> all = new ArrayList<>();
         var reader = new DirectiveReader(directives.getOrDefault(name, List.of()));

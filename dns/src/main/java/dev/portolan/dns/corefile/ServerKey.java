@@ -9,11 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a key of a server block stands for: {@code [SCHEME://]ZONE[:PORT]}. One key may stand for
- * several zones: a network whose mask is between two labels of the reverse tree.
- *
- * @param zone in lower case
- * @param port given, or the default of the transport
+ * A parsed server block key: {@code [SCHEME://]ZONE[:PORT]}. A key in CIDR notation expands to several reverse zones if its prefix does not end on a label boundary.
+ * @param zone the zone, in lower case
+ * @param port the explicit port, or the transport's default
  */
 public record ServerKey(String transport, DomainName zone, int port) {
     private static final Map<String, Integer> DEFAULT_PORTS =
@@ -24,9 +22,10 @@ public record ServerKey(String transport, DomainName zone, int port) {
     private static final int MAX_NAME = 255;
 
     /**
-     * @param dnsPort of plain DNS where the key names none
-     * @throws IllegalArgumentException saying what is wrong with the key
-     */
+ * Parses a key into one entry per zone.
+ * @param dnsPort the default port for plain DNS
+ * @throws IllegalArgumentException if the key is invalid
+ */
     public static List<ServerKey> parse(String key, int dnsPort) {
         Matcher scheme = SCHEME.matcher(key);
         boolean named = scheme.matches();
@@ -49,11 +48,9 @@ public record ServerKey(String transport, DomainName zone, int port) {
     }
 
     /**
-     * The zones that a name or network in a Corefile stands for; a scheme and a port are allowed
-     * and left out.
-     *
-     * @throws IllegalArgumentException when it is no domain name
-     */
+ * Returns the zones of a domain name or network, ignoring any scheme and port.
+ * @throws IllegalArgumentException if the text is invalid
+ */
     public static List<DomainName> zonesOf(String text) {
         return parse(text, 53).stream().map(ServerKey::zone).toList();
     }
@@ -74,7 +71,9 @@ public record ServerKey(String transport, DomainName zone, int port) {
         }
     }
 
-    /** As CoreDNS prints it: {@code dns://example.org.:53}. */
+    /**
+ * Formats the key like CoreDNS: {@code dns://example.org.:53}.
+ */
     @Override
     public String toString() {
         return transport + "://" + zone + ":" + port;

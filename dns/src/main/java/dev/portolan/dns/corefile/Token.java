@@ -1,10 +1,9 @@
 package dev.portolan.dns.corefile;
 
 /**
- * A word of a Corefile.
- *
- * @param file as it stands in messages
- * @param line on which the word begins, from 1
+ * A Corefile token and its source position.
+ * @param file the file name for error messages
+ * @param line the 1-based line on which the token starts
  */
 public record Token(String file, int line, String text) {
     Token withText(String newText) {
@@ -12,14 +11,15 @@ public record Token(String file, int line, String text) {
     }
 
     /**
-     * Whether this word begins on a later line than the one on which {@code previous} ends, or in
-     * another file.
-     */
+ * Returns true if this token starts after the last line of {@code previous}, or in another file.
+ */
     boolean startsLineAfter(Token previous) {
         return !previous.file.equals(file) || previous.lastLine() < line;
     }
 
-    /** Whether this word begins on the very line on which {@code previous} ends. */
+    /**
+ * Returns true if this token starts on the last line of {@code previous}.
+ */
     boolean continuesLineOf(Token previous) {
         return previous.file.equals(file) && previous.lastLine() == line;
     }

@@ -3,8 +3,7 @@ package dev.portolan.dns.corefile;
 import java.util.Map;
 
 /**
- * Replaces <code>{$NAME}</code> and <code>{%NAME%}</code> by environment variables; a name that is
- * not set becomes empty.
+ * The expansion of the environment variables <code>{$NAME}</code> and <code>{%NAME%}</code> in a Corefile. An unset variable expands to the empty string.
  */
 final class Variables {
     private final Map<String, String> environment;

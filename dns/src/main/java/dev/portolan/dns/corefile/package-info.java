@@ -1,7 +1,5 @@
 /**
- * The Corefile as CoreDNS reads it: words, server blocks, snippets, imports and environment
- * variables, the keys of blocks, and where each word stands. What a directive means is its plugin's
- * business.
+ * A CoreDNS-compatible Corefile parser: tokens with source positions, server blocks and their keys, snippets, imports and environment variables. Each plugin interprets its own directive.
  */
 @NullMarked
 package dev.portolan.dns.corefile;

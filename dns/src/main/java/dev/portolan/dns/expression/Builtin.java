@@ -10,10 +10,9 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
- * A function that every expression may use.
- *
- * @param parameters the kinds of its arguments
- * @param needed how many of them must be there
+ * A function of expr-lang's standard library, available in every expression.
+ * @param parameters the kind of each parameter
+ * @param needed the number of required arguments; the remaining ones are optional
  */
 record Builtin(
         List<Kind> parameters, int needed, Kind result, Function<List<Object>, Object> body) {
@@ -192,7 +191,7 @@ record Builtin(
         String text = text(args, 0);
         double times = number(args, 1);
         if (times < 0 || times * text.length() > 0xffff) {
-            throw new ExpressionException("repeat: longer than any record");
+            throw new ExpressionException("repeat: the count is negative or the result exceeds 65535 characters");
         }
         return text.repeat((int) times);
     }
@@ -227,24 +226,24 @@ record Builtin(
         if (args.get(index) instanceof String text) {
             return text;
         }
-        throw new ExpressionException(Kind.of(args.get(index)) + " where a string is needed");
+        throw new ExpressionException("expected a string, got " + Kind.of(args.get(index)));
     }
 
     private static double number(List<Object> args, int index) {
         if (args.get(index) instanceof Number number) {
             return number.doubleValue();
         }
-        throw new ExpressionException(Kind.of(args.get(index)) + " where a number is needed");
+        throw new ExpressionException("expected a number, got " + Kind.of(args.get(index)));
     }
 
     private static List<?> list(List<Object> args) {
         if (args.getFirst() instanceof List<?> list) {
             return list;
         }
-        throw new ExpressionException(Kind.of(args.getFirst()) + " where a list is needed");
+        throw new ExpressionException("expected a list, got " + Kind.of(args.getFirst()));
     }
 
     private static ExpressionException wrong(String name, List<Object> args) {
-        return new ExpressionException(name + ": not of " + Kind.of(args.getFirst()));
+        return new ExpressionException(name + ": unsupported argument of type " + Kind.of(args.getFirst()));
     }
 }

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads calls of functions. */
+/**
+ * Parses and type-checks function calls in an expression. Functions of the environment take precedence over built-in ones.
+ */
 final class Calls<C> {
     private final Parser<C> parser;
     private final Vocabulary<C> vocabulary;
@@ -15,8 +17,9 @@ final class Calls<C> {
     }
 
     /**
-     * @param piped what stands before the {@code |} and is the first argument, if there is one
-     */
+ * Parses a call, starting at its opening parenthesis.
+ * @param piped the left operand of {@code |}, if any, which becomes the first argument
+ */
     Node<C> call(Lexeme name, Optional<Node<C>> piped) {
         parser.expect("(");
         Optional<Vocabulary.Signature<C>> own = vocabulary.functionNamed(name.text());
@@ -47,7 +50,9 @@ final class Calls<C> {
                 signature.result(), scope -> body.call(scope.context(), values(arguments, scope)));
     }
 
-    /** {@code any(list, condition)} and the like. */
+    /**
+ * Parses the arguments of a higher-order function such as {@code any(list, predicate)}.
+ */
     private Node<C> walk(Lexeme name, Walk walk, Optional<Node<C>> piped) {
         Node<C> list = piped.orElseGet(parser::whole);
         parser.wanted(list, Kind.LIST, name);
@@ -66,7 +71,7 @@ final class Calls<C> {
                     if (list.value(scope) instanceof List<?> elements) {
                         return walk.over(elements, each, scope);
                     }
-                    throw new ExpressionException(name.text() + " goes through lists only");
+                    throw new ExpressionException(name.text() + " expects a list");
                 });
     }
 

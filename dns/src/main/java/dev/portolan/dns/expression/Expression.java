@@ -1,9 +1,8 @@
 package dev.portolan.dns.expression;
 
 /**
- * An expression that has been read and checked. Immutable; evaluated by many threads at once.
- *
- * @param <C> what it is evaluated for
+ * A parsed and type-checked expr-lang expression. Immutable and thread-safe.
+ * @param <C> the evaluation context, such as a DNS request
  */
 public final class Expression<C> {
     private final String text;
@@ -15,27 +14,32 @@ public final class Expression<C> {
     }
 
     /**
-     * @throws ExpressionException naming the place of what is wrong: the grammar, a name that there
-     *     is not, a value of the wrong kind
-     */
+ * Parses and type-checks an expression.
+ * @throws ExpressionException with the position of a syntax error, unknown name or type mismatch
+ */
     public static <C> Expression<C> compile(String text, Vocabulary<C> vocabulary) {
         return new Expression<>(text, Parser.parse(text, vocabulary));
     }
 
-    /** What its value will be, as far as that is known. */
+    /**
+ * Returns the static type of the result.
+ */
     public Kind kind() {
         return root.kind();
     }
 
     /**
-     * @return a value as {@link Kind} has them
-     * @throws ExpressionException when there is none for this query
-     */
+ * Evaluates the expression.
+ * @return a value of one of the Java types listed in {@link Kind}
+ * @throws ExpressionException if evaluation fails for this context
+ */
     public Object evaluate(C context) {
         return root.value(new Scope<>(context, Nil.NIL, 0));
     }
 
-    /** Whether it is true; any other value, and having none, are not. */
+    /**
+ * Returns true if the expression evaluates to true. Other values and evaluation errors count as false.
+ */
     public boolean holds(C context) {
         try {
             return Boolean.TRUE.equals(evaluate(context));
@@ -44,7 +48,9 @@ public final class Expression<C> {
         }
     }
 
-    /** As it was written. */
+    /**
+ * Returns the source text.
+ */
     @Override
     public String toString() {
         return text;

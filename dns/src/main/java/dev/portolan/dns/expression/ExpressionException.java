@@ -1,19 +1,22 @@
 package dev.portolan.dns.expression;
 
-/** An expression that cannot be read, or not be evaluated for one query. */
+/**
+ * Thrown when an expression fails to compile, or fails to evaluate for a query.
+ */
 public final class ExpressionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** While evaluating: made often, and read by nobody but a log, so without a stack. */
+    /**
+ * Creates an evaluation error. The stack trace is omitted because this can happen on every query.
+ */
     public ExpressionException(String message) {
         super(message, null, false, false);
     }
 
     /**
-     * While reading.
-     *
-     * @param at the place in the text, from 0
-     */
+ * Creates a compile error.
+ * @param at the zero-based offset in the source text
+ */
     ExpressionException(String message, String text, int at) {
         super(message + " at character " + (at + 1) + " of: " + text);
     }

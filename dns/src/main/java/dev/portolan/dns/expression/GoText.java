@@ -6,9 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Values as Go prints them by default. */
+/**
+ * Formats values like Go's {@code %v} verb, so that output matches CoreDNS's.
+ */
 public final class GoText {
-    /** From this many digits on a float is written with an exponent. */
+    /**
+ * A float with more integer digits than this is printed in exponent notation.
+ */
     private static final int MOST_DIGITS = 21;
 
     private static final int LEAST_EXPONENT = -4;
@@ -32,7 +36,9 @@ public final class GoText {
         };
     }
 
-    /** As few digits as tell it from other numbers. */
+    /**
+ * Formats a float with the fewest digits that identify it uniquely.
+ */
     public static String of(double number) {
         if (Double.isNaN(number)) {
             return "NaN";

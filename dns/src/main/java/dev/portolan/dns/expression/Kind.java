@@ -4,9 +4,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What a part of an expression is, as far as that is known before it is evaluated. */
+/**
+ * The static type of an expression, and the Java type that represents its values.
+ */
 public enum Kind {
-    /** Known only when it is evaluated. */
+    /**
+ * A type that is not known until evaluation.
+ */
     ANY,
     /** A {@link Boolean}. */
     BOOL,
@@ -18,12 +22,16 @@ public enum Kind {
     STRING,
     /** A {@link List}. */
     LIST,
-    /** A {@link Map} by strings. */
+    /**
+ * A {@link Map} with string keys.
+ */
     MAP,
     /** {@link Nil}. */
     NIL;
 
-    /** Whether one may stand where the other is wanted; a whole number may where any number may. */
+    /**
+ * Returns true if this kind is accepted for the expected one. Integers widen to floats.
+ */
     boolean fits(Kind wanted) {
         return this == wanted || this == ANY || wanted == ANY || (this == INT && wanted == FLOAT);
     }
@@ -44,7 +52,9 @@ public enum Kind {
         };
     }
 
-    /** As messages have it. */
+    /**
+ * Returns the lower-case name used in error messages.
+ */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

@@ -1,11 +1,10 @@
 package dev.portolan.dns.expression;
 
 /**
- * A word of an expression.
- *
- * @param text as it stands there; of a string without its quotes
- * @param value of a number or a string
- * @param at where it begins, from 0
+ * A lexical token of an expression.
+ * @param text the source text, or a string literal's content without quotes
+ * @param value the parsed value of a number or string literal
+ * @param at the zero-based offset in the source text
  */
 record Lexeme(Type type, String text, Object value, int at) {
     enum Type {
@@ -16,13 +15,15 @@ record Lexeme(Type type, String text, Object value, int at) {
         END
     }
 
-    /** Whether it is this sign or this word that is none of the user's. */
+    /**
+ * Returns true if this token is the given symbol or keyword.
+ */
     boolean is(String sign) {
         return (type == Type.SIGN || type == Type.NAME) && text.equals(sign);
     }
 
     @Override
     public String toString() {
-        return type == Type.END ? "the end" : "'" + text + "'";
+        return type == Type.END ? "end of input" : "'" + text + "'";
     }
 }

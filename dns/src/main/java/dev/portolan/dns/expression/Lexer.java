@@ -3,7 +3,9 @@ package dev.portolan.dns.expression;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits an expression into its words. */
+/**
+ * Splits an expr-lang expression into tokens.
+ */
 final class Lexer {
     private static final List<String> SIGNS =
             List.of(
@@ -19,7 +21,9 @@ final class Lexer {
         this.text = text;
     }
 
-    /** The words, the last one of type END. */
+    /**
+ * Returns the tokens of the text, followed by an {@code END} token.
+ */
     static List<Lexeme> read(String text) {
         return new Lexer(text).read();
     }
@@ -72,10 +76,12 @@ final class Lexer {
                 return;
             }
         }
-        throw new ExpressionException("unknown sign '" + text.charAt(at) + "'", text, at);
+        throw new ExpressionException("unexpected character '" + text.charAt(at) + "'", text, at);
     }
 
-    /** {@code 10}, {@code 1_000}, {@code 0x1f}, {@code 0b11}, {@code 0o17}, {@code 1.5e3}. */
+    /**
+ * Scans a literal such as {@code 10}, {@code 1_000}, {@code 0x1f}, {@code 0b11}, {@code 0o17} or {@code 1.5e3}.
+ */
     private void number() {
         int start = at;
         while (at < text.length() && isPartOfNumber(start)) {
@@ -89,7 +95,9 @@ final class Lexer {
         }
     }
 
-    /** A dot belongs to a number, two are a range; a sign does after the letter e. */
+    /**
+ * Returns true if the current character continues the number. Two dots are the range operator, and a sign counts only in an exponent.
+ */
     private boolean isPartOfNumber(int start) {
         char c = text.charAt(at);
         if (c == '.') {
@@ -125,7 +133,7 @@ final class Lexer {
     private void rawString() {
         int end = text.indexOf('`', at + 1);
         if (end < 0) {
-            throw new ExpressionException("a string without its end", text, at);
+            throw new ExpressionException("unterminated string", text, at);
         }
         String value = text.substring(at + 1, end);
         words.add(new Lexeme(Lexeme.Type.STRING, value, value, at));
@@ -140,7 +148,7 @@ final class Lexer {
             value.append(c == '\\' ? escaped() : String.valueOf(c));
         }
         if (at >= text.length()) {
-            throw new ExpressionException("a string without its end", text, start);
+            throw new ExpressionException("unterminated string", text, start);
         }
         at++;
         words.add(new Lexeme(Lexeme.Type.STRING, value.toString(), value.toString(), start));
@@ -172,7 +180,7 @@ final class Lexer {
         try {
             return Character.toString(Integer.parseInt(text.substring(start, at), 16));
         } catch (IllegalArgumentException e) {
-            throw new ExpressionException("not " + digits + " hexadecimal digits", text, start);
+            throw new ExpressionException("expected " + digits + " hexadecimal digits", text, start);
         }
     }
 }

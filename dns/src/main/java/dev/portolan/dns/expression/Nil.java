@@ -1,6 +1,8 @@
 package dev.portolan.dns.expression;
 
-/** The value that is none. */
+/**
+ * Go's {@code nil}, which expressions and templates use in place of Java's null.
+ */
 public enum Nil {
     NIL;
 

@@ -3,12 +3,13 @@ package dev.portolan.dns.expression;
 import java.util.Optional;
 
 /**
- * A part of an expression.
- *
- * @param constant its value, where that is the same for every query
+ * A compiled subexpression: a static type and a closure that computes the value.
+ * @param constant the value, if it is known at compile time
  */
 record Node<C>(Kind kind, Work<C> work, Optional<Object> constant) {
-    /** Works out a value. */
+    /**
+ * Computes the value of a node.
+ */
     @FunctionalInterface
     interface Work<C> {
         Object in(Scope<C> scope);
@@ -27,12 +28,13 @@ record Node<C>(Kind kind, Work<C> work, Optional<Object> constant) {
     }
 
     /**
-     * @throws ExpressionException when it is neither true nor false
-     */
+ * Evaluates the node as a condition.
+ * @throws ExpressionException if the value is not a boolean
+ */
     boolean isTrue(Scope<C> scope) {
         if (work.in(scope) instanceof Boolean truth) {
             return truth;
         }
-        throw new ExpressionException("neither true nor false");
+        throw new ExpressionException("expected a boolean");
     }
 }

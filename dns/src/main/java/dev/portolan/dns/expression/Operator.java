@@ -10,7 +10,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** What stands between two values, with how tightly it binds. */
+/**
+ * The binary operators of expr-lang, with their precedence, type rules and evaluation.
+ */
 enum Operator {
     PIPE("|", 0),
     OR("or", 10),
@@ -35,7 +37,9 @@ enum Operator {
     POWER("**", 100),
     OR_ELSE("??", 500);
 
-    /** More than this are not held in a list. */
+    /**
+ * The size limit of a range, which is materialized as a list.
+ */
     private static final long LONGEST_RANGE = 100_000;
 
     private static final Map<String, Operator> BY_SIGN =
@@ -70,12 +74,16 @@ enum Operator {
         return precedence;
     }
 
-    /** The least precedence of what stands to its right: {@code 2 ** 3 ** 2} is 2 to the 9th. */
+    /**
+ * Returns the minimum precedence of the right operand. Only the power operator is right-associative: {@code 2 ** 3 ** 2} is 512.
+ */
     int precedenceOfRight() {
         return this == POWER ? precedence : precedence + 1;
     }
 
-    /** Whether {@code not} may stand before it, as in {@code a not in b}. */
+    /**
+ * Returns true if {@code not} may precede the operator, as in {@code a not in b}.
+ */
     boolean canBeNegated() {
         return switch (this) {
             case IN, MATCHES, CONTAINS, STARTS_WITH, ENDS_WITH -> true;
@@ -83,7 +91,9 @@ enum Operator {
         };
     }
 
-    /** The kind of the value; empty where it cannot stand between such values. */
+    /**
+ * Returns the kind of the result, or empty if the operator is not defined for these operands.
+ */
     Optional<Kind> result(Kind left, Kind right) {
         boolean numbers = left.mayBeNumber() && right.mayBeNumber();
         boolean strings = left.fits(Kind.STRING) && right.fits(Kind.STRING);
@@ -124,10 +134,9 @@ enum Operator {
     }
 
     /**
-     * The value. Those that may leave their right side alone are not worked out here.
-     *
-     * @throws ExpressionException when there is none for these two
-     */
+ * Applies the operator. The pipe and the short-circuit operators are handled by the parser instead.
+ * @throws ExpressionException if the operands are invalid
+ */
     Object apply(Object left, Object right) {
         return switch (this) {
             case EQUAL -> areEqual(left, right);
@@ -223,18 +232,18 @@ enum Operator {
         if (value instanceof String text) {
             return text;
         }
-        throw new ExpressionException(Kind.of(value) + " where a string is needed");
+        throw new ExpressionException("expected a string, got " + Kind.of(value));
     }
 
     private static double number(Object value) {
         if (value instanceof Number number) {
             return number.doubleValue();
         }
-        throw new ExpressionException(Kind.of(value) + " where a number is needed");
+        throw new ExpressionException("expected a number, got " + Kind.of(value));
     }
 
     private ExpressionException wrong(Object left, Object right) {
         return new ExpressionException(
-                "no " + sign + " between " + Kind.of(left) + " and " + Kind.of(right));
+                "cannot apply " + sign + " to " + Kind.of(left) + " and " + Kind.of(right));
     }
 }

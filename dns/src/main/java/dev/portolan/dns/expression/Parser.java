@@ -9,13 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads an expression by the precedence of its operators, and checks kinds on the way. */
+/**
+ * A precedence-climbing parser for expr-lang that type-checks an expression and compiles it to closures in one pass.
+ */
 final class Parser<C> {
     private static final int PRECEDENCE_OF_NOT = 50;
     private static final int PRECEDENCE_OF_SIGN = 90;
     private static final int PRECEDENCE_OF_EXCLAMATION = 1000;
 
-    /** Deeper than people write, and far from what a thread's stack holds. */
+    /**
+ * The nesting limit: more than any real expression needs, and far too little to overflow the stack.
+ */
     private static final int DEEPEST = 200;
 
     private final String text;
@@ -24,7 +28,9 @@ final class Parser<C> {
     private int at;
     private int depth;
 
-    /** How many conditions over elements are around this place. */
+    /**
+ * The number of enclosing closures. {@code #} is valid only inside one.
+ */
     private int elements;
 
     private Parser(String text, Vocabulary<C> vocabulary) {
@@ -42,7 +48,9 @@ final class Parser<C> {
         return root;
     }
 
-    /** A value, or a choice of two: {@code a ? b : c}. */
+    /**
+ * Parses a full expression, including the ternary operator {@code a ? b : c}.
+ */
     Node<C> whole() {
         Lexeme start = current();
         Node<C> value = operation(0);
@@ -58,10 +66,12 @@ final class Parser<C> {
                 scope -> condition.isTrue(scope) ? yes.value(scope) : no.value(scope));
     }
 
-    /** What operators join that bind as tightly as {@code least} or more. */
+    /**
+ * Parses operands joined by operators of at least the given precedence.
+ */
     private Node<C> operation(int least) {
         if (++depth > DEEPEST) {
-            throw problem("too deep", current());
+            throw problem("expression is nested too deeply", current());
         }
         Node<C> left = signed();
         while (true) {
@@ -92,7 +102,7 @@ final class Parser<C> {
                 operator.result(left.kind(), right.kind())
                         .orElseThrow(() ->
                                 problem(
-                                        "no %s between %s and %s"
+                                        "cannot apply %s to %s and %s"
                                                 .formatted(
                                                         operator.sign(), left.kind(), right.kind()),
                                         sign));
@@ -123,7 +133,7 @@ final class Parser<C> {
                             left.value(scope) instanceof String value
                                     && pattern.matcher(value).find());
         } catch (PatternSyntaxException e) {
-            throw problem("a regular expression that cannot be read: " + e.getMessage(), sign);
+            throw problem("invalid regular expression: " + e.getMessage(), sign);
         }
     }
 
@@ -206,7 +216,7 @@ final class Parser<C> {
 
     private Node<C> element(Lexeme sign) {
         if (elements == 0) {
-            throw problem("# stands for an element, as in any(list, # > 1)", sign);
+            throw problem("# is valid only inside a predicate, as in any(list, # > 1)", sign);
         }
         if (current().type() == Lexeme.Type.NAME && current().at() == sign.at() + 1) {
             if (!skip("index")) {
@@ -217,7 +227,9 @@ final class Parser<C> {
         return Node.of(Kind.ANY, Scope::element);
     }
 
-    /** A condition or value for each element; braces around it may be left out. */
+    /**
+ * Parses the per-element argument of a list function. The braces around it are optional.
+ */
     Node<C> forElements() {
         elements++;
         boolean braces = skip("{");
@@ -244,7 +256,9 @@ final class Parser<C> {
                 });
     }
 
-    /** Values with commas between them; the last one may have one too. */
+    /**
+ * Parses comma-separated expressions and the closing symbol. A trailing comma is allowed.
+ */
     List<Node<C>> valuesUntil(String end) {
         List<Node<C>> values = new ArrayList<>();
         while (!skip(end)) {
@@ -279,7 +293,9 @@ final class Parser<C> {
                 });
     }
 
-    /** Members and elements: {@code a.b}, {@code a?.b}, {@code a[0]}. */
+    /**
+ * Parses member access and indexing: {@code a.b}, {@code a?.b}, {@code a[0]}.
+ */
     private Node<C> parts(Node<C> start) {
         Node<C> value = start;
         while (true) {
@@ -304,7 +320,7 @@ final class Parser<C> {
 
     Node<C> wanted(Node<C> value, Kind kind, Lexeme place) {
         if (!value.kind().fits(kind)) {
-            throw problem(value.kind() + " where " + kind + " is needed", place);
+            throw problem("expected " + kind + ", got " + value.kind(), place);
         }
         return value;
     }

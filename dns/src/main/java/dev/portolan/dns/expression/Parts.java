@@ -4,14 +4,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Takes an element out of a list, a map or a string. */
+/**
+ * Evaluates {@code a.b} and {@code a[i]} on the maps, lists and strings of an expression.
+ */
 final class Parts {
     private Parts() {}
 
     /**
-     * @param key the name of a member, or an index that counts from the end when it is negative
-     * @throws ExpressionException when there is none at such an index
-     */
+ * Returns an element, or nil for a missing map key.
+ * @param key a map key or an index; a negative index counts from the end
+ * @throws ExpressionException if the index is out of range or the value cannot be indexed
+ */
     static Object of(Object whole, Object key) {
         return switch (whole) {
             case Map<?, ?> map -> Optional.<Object>ofNullable(map.get(key)).orElse(Nil.NIL);
@@ -23,14 +26,14 @@ final class Parts {
             }
             default ->
                     throw new ExpressionException(
-                            Kind.of(whole) + " has no part " + GoText.of(key));
+                            "cannot index " + Kind.of(whole) + " with " + GoText.of(key));
         };
     }
 
     private static int checked(long index, int size) {
         long at = index < 0 ? size + index : index;
         if (at < 0 || at >= size) {
-            throw new ExpressionException("no element " + index + " of " + size);
+            throw new ExpressionException("index " + index + " is out of range for length " + size);
         }
         return (int) at;
     }

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The functions that CoreDNS has for expressions about a query. */
+/**
+ * The functions with which CoreDNS expressions inspect a query, such as {@code name()} and {@code client_ip()}.
+ */
 public final class QueryVocabulary {
     private static final int HEADER_AND_QUESTION = 16;
     private static final int OPT_RECORD = 11;
@@ -23,21 +25,22 @@ public final class QueryVocabulary {
     private QueryVocabulary() {}
 
     /**
-     * @param <C> what expressions are evaluated for
-     * @param request finds the query in that
-     */
+ * Returns an environment that defines the query functions.
+ * @param <C> the evaluation context
+ * @param request extracts the request from the context
+ */
     public static <C> Vocabulary<C> of(Function<C, Request> request) {
         Function<C, Query> query = request.andThen(Request::query);
         return Vocabulary.<C>empty()
-                .function("name", Kind.STRING, query.andThen(asked -> asked.name().lowerCase()))
+                .function("name", Kind.STRING, query.andThen(question -> question.name().lowerCase()))
                 .function(
-                        "type", Kind.STRING, query.andThen(asked -> RecordType.name(asked.type())))
+                        "type", Kind.STRING, query.andThen(question -> RecordType.name(question.type())))
                 .function(
                         "class",
                         Kind.STRING,
-                        query.andThen(asked -> RecordClass.name(asked.recordClass())))
-                .function("id", Kind.INT, query.andThen(asked -> (long) asked.id()))
-                .function("opcode", Kind.INT, query.andThen(asked -> (long) asked.opcode()))
+                        query.andThen(question -> RecordClass.name(question.recordClass())))
+                .function("id", Kind.INT, query.andThen(header -> (long) header.id()))
+                .function("opcode", Kind.INT, query.andThen(header -> (long) header.opcode()))
                 .function("do", Kind.BOOL, query.andThen(Query::dnssecOk))
                 .function("size", Kind.INT, query.andThen(QueryVocabulary::size))
                 .function("bufsize", Kind.INT, request.andThen(QueryVocabulary::replyLimit))
@@ -72,7 +75,9 @@ public final class QueryVocabulary {
         return Integer.toString(address.getPort());
     }
 
-    /** The length of the query as clients write it, in bytes. */
+    /**
+ * Computes the wire size of the query from its parsed form.
+ */
     private static long size(Query query) {
         int length = HEADER_AND_QUESTION + query.name().length();
         if (query.edns().isPresent()) {
@@ -84,14 +89,18 @@ public final class QueryVocabulary {
         return length;
     }
 
-    /** The largest reply that the client takes, in bytes. */
+    /**
+ * Returns the size of the largest response that the client accepts.
+ */
     private static long replyLimit(Request request) {
         return request.transport() == Transport.UDP
                 ? request.query().udpLimit()
                 : ReplyEncoder.MAX_MESSAGE;
     }
 
-    /** Whether an address is in a network; one that is the same for every query is read once. */
+    /**
+ * The function {@code incidr(address, network)}. A constant network is parsed only once.
+ */
     private static final class InCidr<C> implements Vocabulary.Body<C> {
         @Override
         public Object call(C context, List<Object> arguments) {
@@ -107,7 +116,7 @@ public final class QueryVocabulary {
                 Cidr network = network(constants.getLast().get());
                 return (context, arguments) -> isIn(arguments.getFirst(), network);
             } catch (ExpressionException e) {
-                // CoreDNS takes such an expression too; it has no value for any query.
+                // CoreDNS also compiles an invalid network, and then fails on every evaluation.
                 return this;
             }
         }

@@ -1,9 +1,8 @@
 package dev.portolan.dns.expression;
 
 /**
- * What a part of an expression is worked out for.
- *
- * @param element of the list that a condition such as that of {@code any} goes through
- * @param index of the element, from 0
+ * The inputs available to a subexpression during evaluation.
+ * @param element the value of {@code #}: the current element in a list function such as {@code any}
+ * @param index the value of {@code #index}: the zero-based index of that element
  */
 record Scope<C>(C context, Object element, long index) {}

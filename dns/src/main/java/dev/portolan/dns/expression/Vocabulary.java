@@ -7,9 +7,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What expressions of one use may name, beside the functions that all have. Immutable.
- *
- * @param <C> what an expression is evaluated for
+ * The functions and variables that a plugin offers to its expressions, in addition to the built-in functions. Immutable.
+ * @param <C> the evaluation context
  */
 public final class Vocabulary<C> {
     private final Map<String, Signature<C>> functions;
@@ -21,23 +20,22 @@ public final class Vocabulary<C> {
     }
 
     /**
-     * Works out the value of a function.
-     *
-     * @param <C> what the expression is evaluated for
-     */
+ * The implementation of a function.
+ * @param <C> the evaluation context
+ */
     @FunctionalInterface
     public interface Body<C> {
         /**
-         * @param arguments as many and of such kinds as the function has
-         * @throws ExpressionException when there is no value for them
-         */
+ * Calls the function.
+ * @param arguments the evaluated arguments, one for each declared parameter
+ * @throws ExpressionException if the arguments are invalid
+ */
         Object call(C context, List<Object> arguments);
 
         /**
-         * The same, made ready for arguments that are the same for every query.
-         *
-         * @param constants for each argument its value; empty where it is worked out each time
-         */
+ * Returns an equivalent body that may have preprocessed its constant arguments.
+ * @param constants the value of each argument, or empty if it is not known at compile time
+ */
         default Body<C> preparedFor(List<Optional<Object>> constants) {
             return this;
         }
@@ -47,31 +45,38 @@ public final class Vocabulary<C> {
 
     record Variable<C>(Kind kind, Function<C, Object> value) {}
 
-    /** Nothing at all. */
     public static <C> Vocabulary<C> empty() {
         return new Vocabulary<>(Map.of(), Map.of());
     }
 
-    /** This and one more function. */
+    /**
+ * Returns a copy with an additional function.
+ */
     public Vocabulary<C> function(String name, List<Kind> parameters, Kind result, Body<C> body) {
         Map<String, Signature<C>> more = new HashMap<>(functions);
         more.put(name, new Signature<>(List.copyOf(parameters), result, body));
         return new Vocabulary<>(more, variables);
     }
 
-    /** This and one more function without arguments. */
+    /**
+ * Returns a copy with an additional function that takes no arguments.
+ */
     public Vocabulary<C> function(String name, Kind result, Function<C, Object> value) {
         return function(name, List.of(), result, (context, arguments) -> value.apply(context));
     }
 
-    /** This and one more variable. */
+    /**
+ * Returns a copy with an additional variable.
+ */
     public Vocabulary<C> variable(String name, Kind kind, Function<C, Object> value) {
         Map<String, Variable<C>> more = new HashMap<>(variables);
         more.put(name, new Variable<>(kind, value));
         return new Vocabulary<>(functions, more);
     }
 
-    /** Whether a function or a variable is called so. */
+    /**
+ * Returns true if a function or variable has this name.
+ */
     public boolean has(String name) {
         return functions.containsKey(name) || variables.containsKey(name);
     }

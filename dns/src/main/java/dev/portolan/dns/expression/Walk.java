@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A function that asks something of each element of a list. */
+/**
+ * The higher-order functions of expr-lang, which evaluate a closure for each element of a list.
+ */
 enum Walk {
     ANY,
     ALL,
@@ -32,7 +34,9 @@ enum Walk {
         };
     }
 
-    /** Goes no further than it has to. */
+    /**
+ * Applies the function. {@code any}, {@code all} and {@code none} short-circuit.
+ */
     <C> Object over(List<?> elements, Node<C> each, Scope<C> outer) {
         List<Object> kept = new ArrayList<>();
         long index = 0;

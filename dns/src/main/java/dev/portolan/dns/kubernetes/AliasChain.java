@@ -11,20 +11,21 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Follows services of the type ExternalName to the addresses behind them. Inside of the zone an
- * alias that leads to no address is left out; what is elsewhere is answered as it comes.
- *
- * @param type A or AAAA
- * @param names finds the names of the zone
+ * Resolves an ExternalName service by following its CNAME chain to address records. A chain that ends inside the zone without an address yields no records. A CNAME that leaves the zone is always returned, followed by the answer for its target.
+ * @param type the query type, A or AAAA
+ * @param names looks up a name inside the zone
  */
 record AliasChain(
         NamesSettings settings, DomainName zone, int type, Function<DomainName, Finding> names) {
-    /** Longer chains lead nowhere. */
+    /**
+ * The limit that ends CNAME loops. A longer chain yields no records.
+ */
     private static final int LONGEST = 8;
 
     /**
-     * @param truncated whether an answer from elsewhere was cut
-     */
+ * CNAME records in chain order, followed by the addresses of the last target.
+ * @param truncated whether the response for a target outside the zone was truncated
+ */
     record Records(List<ResourceRecord> records, boolean truncated) {
         private static final Records NONE = new Records(List.of(), false);
 
@@ -36,7 +37,9 @@ record AliasChain(
         }
     }
 
-    /** Empty where the service has something else than a domain name. */
+    /**
+ * Parses the service's {@code externalName}. Returns empty if it is not a valid domain name.
+ */
     static Optional<DomainName> target(Finding.Alias alias) {
         try {
             return Optional.of(DomainName.parse(alias.name()));

@@ -6,20 +6,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The parts of a name below a zone, in lower case; an empty string for each that it does not have.
- *
+ * A query name in a cluster zone, split into its parts. Parts are in lower case, and absent parts are empty strings.
+ * 
  * <pre>
  * SERVICE.NAMESPACE.svc                      a service
- * PORT.PROTOCOL.SERVICE.NAMESPACE.svc        one of its ports, with or without underscores
- * ENDPOINT.SERVICE.NAMESPACE.svc             one of its endpoints
- * ENDPOINT.CLUSTER.SERVICE.NAMESPACE.svc     the same in a cluster set
- * ZONE.pin._zone.SERVICE.NAMESPACE.svc       its endpoints in one zone of the cloud; or "prefer"
+ * PORT.PROTOCOL.SERVICE.NAMESPACE.svc        a service port, with or without underscores
+ * ENDPOINT.SERVICE.NAMESPACE.svc             an endpoint
+ * ENDPOINT.CLUSTER.SERVICE.NAMESPACE.svc     an endpoint in a cluster set
+ * ZONE.pin._zone.SERVICE.NAMESPACE.svc       only the endpoints in a topology zone
+ * ZONE.prefer._zone.SERVICE.NAMESPACE.svc    those endpoints, or all if there are none
  * ADDRESS.NAMESPACE.pod                      a pod
  * </pre>
- *
- * @param kind {@code svc}, {@code pod}, or empty for the zone itself and these two alone
- * @param service or the name of a pod
- * @param topology the zone of the cloud that is asked for
+ * 
+ * @param kind {@code svc} or {@code pod}; empty for the zone apex and for either label on its own
+ * @param service the service name, or a pod's dashed address
+ * @param topology the requested topology zone, if any
  */
 record AskedName(
         String kind,
@@ -35,25 +36,24 @@ record AskedName(
     private static final String TOPOLOGY = "_zone";
 
     /**
-     * Endpoints by the zone of the cloud that they are in.
-     *
-     * @param zone as the endpoints have it, in lower case; may have dots
-     * @param optional whether all endpoints are meant where the zone has none
-     */
+ * A filter that selects endpoints by topology zone (availability zone).
+ * @param zone the zone name in lower case; may contain dots
+ * @param optional whether to use all endpoints if the zone has none
+ */
     record Topology(String zone, boolean optional) {}
 
     /**
-     * Which names there are.
-     *
-     * @param clusterSet whether endpoints have the name of their cluster
-     * @param zonal whether endpoints can be chosen by the zone of the cloud
-     */
+ * The name forms that a DNS zone supports.
+ * @param clusterSet whether endpoint names include a cluster label
+ * @param zonal whether a name can select endpoints by topology zone
+ */
     record Scheme(boolean clusterSet, boolean zonal) {}
 
     /**
-     * @param labels below the zone, the leftmost first
-     * @return empty where nothing can ever have such a name
-     */
+ * Parses a query name.
+ * @param labels the labels below the zone, leftmost first
+ * @return empty if the labels match no supported name form
+ */
     static Optional<AskedName> parse(List<String> labels, Scheme scheme) {
         int left = labels.size();
         if (left == 0) {
@@ -79,7 +79,9 @@ record AskedName(
         };
     }
 
-    /** Whatever port of a service has this protocol. */
+    /**
+ * Returns a name that matches every port of the service with the given protocol.
+ */
     static AskedName protocol(ServiceName service, String protocol) {
         return of("svc", service.namespace().name(), service.name(), "", "", "", protocol);
     }
@@ -97,8 +99,8 @@ record AskedName(
     }
 
     /**
-     * Port and protocol, or in a cluster set endpoint and cluster where no underscore says else.
-     */
+ * Parses two labels before the service name as port and protocol. In a cluster set they are endpoint and cluster, unless one starts with an underscore.
+ */
     private static AskedName pair(
             String kind, String namespace, String service, List<String> labels, Scheme scheme) {
         String left = labels.getFirst();
@@ -141,7 +143,9 @@ record AskedName(
         return kind.equals("pod");
     }
 
-    /** Whether it names the service as a whole. */
+    /**
+ * Returns true if the name selects no endpoint, port, protocol or topology zone.
+ */
     boolean isWholeService() {
         return endpoint.isEmpty() && port.isEmpty() && protocol.isEmpty() && topology.isEmpty();
     }

@@ -3,26 +3,29 @@ package dev.portolan.dns.kubernetes;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** How the API of a cluster is reached. */
+/**
+ * The address and credentials for a Kubernetes API server, as configured in the Corefile.
+ */
 public sealed interface ClusterAccess {
-    /** From inside of the cluster, with the pod's service account. */
+    /**
+ * Access from a pod in the cluster, with the pod's service account.
+ */
     record InCluster() implements ClusterAccess {}
 
     /**
-     * By its address.
-     *
-     * @param url as in {@code https://10.0.0.1:6443}
-     * @param files for TLS, if there are any
-     */
+ * Access through an explicit URL.
+ * @param url for example {@code https://10.0.0.1:6443}
+ */
     record Endpoint(String url, Optional<TlsFiles> files) implements ClusterAccess {}
 
-    /** Files in PEM: the client's certificate and key, and who signed the server's. */
+    /**
+ * The PEM files for mutual TLS: client certificate, client key, and the server's certificate authority.
+ */
     record TlsFiles(Path certificate, Path key, Path authority) {}
 
     /**
-     * By a kubeconfig.
-     *
-     * @param context of the file; empty for its current one
-     */
+ * Access through a kubeconfig file.
+ * @param context the context name, or empty for the file's current context
+ */
     record KubeconfigFile(Path path, String context) implements ClusterAccess {}
 }

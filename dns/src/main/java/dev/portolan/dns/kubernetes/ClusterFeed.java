@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Keeps the index of one cluster current: a change is one volatile write. Until everything has been
- * read once the index is an empty one, for half of a cluster would be a lie that clients keep.
+ * Applies watch events to a {@link ClusterIndex} and publishes each new version with one volatile write.
+ * 
+ * <p>The published index stays empty until the initial sync completes, because clients would cache wrong answers from a partial index. Thread-safe.
  */
 public final class ClusterFeed implements KubernetesSource.Listener {
     private final InstantSource clock;
@@ -22,8 +23,9 @@ public final class ClusterFeed implements KubernetesSource.Listener {
     private volatile ClusterIndex index = ClusterIndex.EMPTY;
 
     /**
-     * @param clock for serial numbers: the second of the last change, as in CoreDNS
-     */
+ * Creates an updater with an empty index.
+ * @param clock the source of the SOA serial, which is the epoch second of the last change, as in CoreDNS
+ */
     public ClusterFeed(InstantSource clock) {
         this.clock = clock;
     }
@@ -36,7 +38,9 @@ public final class ClusterFeed implements KubernetesSource.Listener {
         return read.getCount() == 0;
     }
 
-    /** Waits until everything has been read, but not for longer than {@code limit}. */
+    /**
+ * Waits for the initial sync. Returns false on timeout.
+ */
     public boolean awaitSynced(Duration limit) throws InterruptedException {
         return read.await(limit.toMillis(), TimeUnit.MILLISECONDS);
     }

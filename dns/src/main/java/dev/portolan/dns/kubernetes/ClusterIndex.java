@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The objects of a cluster, found by all that questions ask for. Immutable; a change of one object
- * shares all the rest.
+ * An immutable snapshot of a cluster's objects, indexed by name and IP address for DNS lookups. An update returns a new index that shares all unchanged structure.
  */
 public final class ClusterIndex {
     public static final ClusterIndex EMPTY =
@@ -34,7 +33,9 @@ public final class ClusterIndex {
         this.serial = serial;
     }
 
-    /** With this object in place of the one that has its key. */
+    /**
+ * Returns a copy with the object added, replacing any object with the same key.
+ */
     public ClusterIndex with(ClusterObject object) {
         ClusterIndex others = without(object.key());
         HashTrie<Lookup, List<ClusterObject>> more = others.found;
@@ -67,10 +68,9 @@ public final class ClusterIndex {
     }
 
     /**
-     * The same content under another serial number.
-     *
-     * @param next for SOA records, modulo 2^32
-     */
+ * Returns a copy with a new SOA serial.
+ * @param next the serial; SOA records use it modulo 2^32
+ */
     public ClusterIndex withSerial(long next) {
         return new ClusterIndex(objects, found, next);
     }
@@ -83,17 +83,20 @@ public final class ClusterIndex {
         return found.get(new Lookup(Relation.NAMESPACE, name)) != null;
     }
 
-    /** Whether a service of this cluster is reached by its endpoints alone. */
+    /**
+ * Returns true if the local Service exists and is headless.
+ */
     public boolean isHeadless(ServiceName name) {
         return service(name).filter(found -> found.reach() == Reach.HEADLESS).isPresent();
     }
 
-    /** Whether any service is another name for something elsewhere. */
     public boolean hasAliases() {
         return found.get(new Lookup(Relation.ALIASES, "")) != null;
     }
 
-    /** All Services, or all ServiceImports. */
+    /**
+ * Returns all ServiceImports if {@code imported} is true, otherwise all Services.
+ */
     List<Service> services(boolean imported) {
         List<Service> services = new ArrayList<>();
         objects.forEach(object -> {
@@ -112,12 +115,16 @@ public final class ClusterIndex {
         return all(Service.class, Relation.IMPORT, name).stream().findFirst();
     }
 
-    /** The slices of a service of this cluster. */
+    /**
+ * Returns the EndpointSlices of a local Service.
+ */
     List<EndpointSlice> endpoints(ServiceName name) {
         return all(EndpointSlice.class, Relation.ENDPOINTS, name);
     }
 
-    /** The slices that other clusters have exported. */
+    /**
+ * Returns the EndpointSlices imported from the cluster set for a service.
+ */
     List<EndpointSlice> importedEndpoints(ServiceName name) {
         return all(EndpointSlice.class, Relation.IMPORTED_ENDPOINTS, name);
     }
@@ -130,17 +137,23 @@ public final class ClusterIndex {
         return all(Service.class, Relation.IMPORT_ADDRESS, address);
     }
 
-    /** Services that clients outside of the cluster reach by this address. */
+    /**
+ * Returns the Services that have the address as an external IP or load balancer IP.
+ */
     List<Service> servicesOutsideAt(InetAddress address) {
         return all(Service.class, Relation.OUTSIDE_ADDRESS, address);
     }
 
-    /** Slices with an endpoint of this address. */
+    /**
+ * Returns the EndpointSlices that contain a ready endpoint with the address.
+ */
     List<EndpointSlice> endpointsAt(InetAddress address) {
         return all(EndpointSlice.class, Relation.ENDPOINT_ADDRESS, address);
     }
 
-    /** Several, where pods use the network of their node. */
+    /**
+ * Returns the pods with the address. Host-network pods can share one.
+ */
     List<Pod> podsAt(InetAddress address) {
         return all(Pod.class, Relation.POD_ADDRESS, address);
     }

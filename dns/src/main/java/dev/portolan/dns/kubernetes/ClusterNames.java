@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Answers for the zones of a cluster as CoreDNS does, where it and the specification differ as
- * well: TXT at a name without records is NXDOMAIN, and SOA below the zone always NOERROR. A pure
- * function of the index, but for what aliases lead to elsewhere.
+ * Answers queries in a cluster's zones from one {@link ClusterIndex}. Responses depend only on the index, except for CNAME targets outside the zone.
+ * 
+ * <p>Follows CoreDNS even where it departs from the specification: a TXT query for a name without records gets NXDOMAIN, and an SOA query below the apex always gets NOERROR.
  */
 public final class ClusterNames {
     private static final String SPECIFICATION = "1.1.0";
@@ -36,9 +36,10 @@ public final class ClusterNames {
     private final Finder finder;
 
     /**
-     * @param own the addresses of this machine or pod
-     * @param source the plugin, for metrics and logs
-     */
+ * Creates a responder for one version of the index.
+ * @param own the IP addresses of this host or pod
+ * @param source the plugin name, for metrics and logs
+ */
     public ClusterNames(
             NamesSettings settings, ClusterIndex index, List<InetAddress> own, String source) {
         this.settings = settings;
@@ -48,15 +49,18 @@ public final class ClusterNames {
         this.finder = new Finder(settings, index);
     }
 
-    /** Answers from outside of the zone: the whole server, as clients ask it. */
+    /**
+ * Resolves a CNAME target through the whole server, as if a client had sent the query.
+ */
     @FunctionalInterface
     public interface Elsewhere {
         Reply ask(DomainName name, int type);
     }
 
     /**
-     * @param zone of the settings that the name is in
-     */
+ * Returns the response to a query.
+ * @param zone the configured zone that contains the query name
+ */
     public Reply answer(Query query, DomainName zone, Elsewhere elsewhere) {
         int type = query.type();
         boolean apex = query.name().equals(zone);
@@ -87,10 +91,9 @@ public final class ClusterNames {
     }
 
     /**
-     * All records of a zone, with its SOA record first and last (RFC 5936 §2.2).
-     *
-     * @param zone one of the settings' that is no reverse zone
-     */
+ * Returns the records for a zone transfer, with the SOA record first and last (RFC 5936 §2.2).
+ * @param zone a configured forward zone
+ */
     public List<ResourceRecord> transfer(DomainName zone) {
         Query apex = Query.of(zone, RecordType.NS);
         Reply servers = nameServers(apex, zone);
@@ -105,16 +108,16 @@ public final class ClusterNames {
     }
 
     /**
-     * Whether there are names below {@code _PROTOCOL.SERVICE.NAMESPACE.svc}, or in a cluster set
-     * below {@code CLUSTER.SERVICE.NAMESPACE.svc}.
-     *
-     * @param labels these four, in lower case
-     */
+ * Returns true if names exist below {@code _PROTOCOL.SERVICE.NAMESPACE.svc} or, in a cluster set, below {@code CLUSTER.SERVICE.NAMESPACE.svc}.
+ * @param labels the four labels of such a name, in lower case
+ */
     public boolean isAboveOthers(List<String> labels, DomainName zone) {
         return finder.isAboveOthers(labels, settings.isClusterSet(zone));
     }
 
-    /** What is said in place of NXDOMAIN until all objects have been read once. */
+    /**
+ * Returns the SERVFAIL response that replaces NXDOMAIN until the initial sync completes.
+ */
     public Reply notReady(Query query, DomainName zone) {
         return Reply.negative(source, ResponseCode.SERVFAIL, soa(query, zone))
                 .with(ExtendedError.NOT_READY.option());
@@ -166,8 +169,8 @@ public final class ClusterNames {
     }
 
     /**
-     * Only the version has text; other names exist for TXT where they have records of another type.
-     */
+ * Answers a TXT query. Only {@code dns-version} has a TXT record. Other names get NODATA if they have records of another type, and NXDOMAIN otherwise.
+ */
     private Reply text(Query query, DomainName zone, List<String> labels) {
         if (labels.equals(List.of("dns-version"))) {
             return answer(
@@ -197,7 +200,7 @@ public final class ClusterNames {
                                                     target))
                                     .toList();
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("an address has 4 or 16 bytes", e);
+            throw new IllegalArgumentException("an IP address must be 4 or 16 bytes long", e);
         }
         return records.isEmpty() ? noName(query, zone) : answer(records, List.of());
     }

@@ -12,36 +12,47 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What names need of a Kubernetes object, and no more: there may be a hundred thousand of them. */
+/**
+ * A Kubernetes object reduced to the fields that DNS needs. The index may hold a hundred thousand of them, so size matters.
+ */
 public sealed interface ClusterObject {
     /**
-     * Stands for the ports of a service that declares none: it has addresses, but no SRV records.
-     */
+ * The placeholder port of a service that declares none. Such a service has address records but no SRV records.
+ */
     ServicePort NO_PORT = new ServicePort("", "", -1);
 
     ResourceKey key();
 
-    /** Everything that it can be found by. */
+    /**
+ * Returns the keys under which the object is indexed.
+ */
     List<Lookup> lookups();
 
-    /** How a service is reached. */
+    /**
+ * The kinds of service that DNS treats differently.
+ */
     enum Reach {
-        /** By a virtual address. */
+        /**
+ * Resolves to a virtual IP.
+ */
         CLUSTER_IP,
-        /** By the addresses of its endpoints. */
+        /**
+ * Resolves to the addresses of its endpoints.
+ */
         HEADLESS,
-        /** Somewhere else, by another name. */
+        /**
+ * Resolves to a CNAME record.
+ */
         EXTERNAL_NAME
     }
 
     /**
-     * A Service or a ServiceImport.
-     *
-     * @param addresses virtual ones; empty for headless services
-     * @param ports never empty, see {@link #NO_PORT}
-     * @param externalName of a service of that type, else empty
-     * @param outside addresses and host names by which it is reached from outside of the cluster
-     */
+ * A Service or a ServiceImport.
+ * @param addresses the virtual IPs; empty for a headless service
+ * @param ports never empty, see {@link #NO_PORT}
+ * @param externalName the CNAME target of an ExternalName service, otherwise empty
+ * @param outside the external IPs, and the IPs or host names of load balancers
+ */
     record Service(
             ResourceKey key,
             Reach reach,
@@ -86,13 +97,12 @@ public sealed interface ClusterObject {
     }
 
     /**
-     * The ready endpoints of a slice.
-     *
-     * @param service whose they are in this cluster, if it is one of this cluster
-     * @param imported whose they are in the cluster set, if they were imported
-     * @param cluster that they were imported from, or empty
-     * @param ports never empty, see {@link #NO_PORT}
-     */
+ * An EndpointSlice with only its ready endpoints.
+ * @param service the local Service that owns the slice, if any
+ * @param imported the ServiceImport that owns the slice, if any
+ * @param cluster the source cluster of an imported slice, otherwise empty
+ * @param ports never empty, see {@link #NO_PORT}
+ */
     record EndpointSlice(
             ResourceKey key,
             Optional<ServiceName> service,
@@ -119,21 +129,19 @@ public sealed interface ClusterObject {
     }
 
     /**
-     * One address of an endpoint.
-     *
-     * @param text the address as the slice has it
-     * @param hostname or empty
-     * @param pod the name of the pod behind it, or empty
-     * @param zone of the cloud that it is in, or empty
-     */
+ * One address of an endpoint.
+ * @param text the address as written in the slice
+ * @param hostname the endpoint's hostname, or empty
+ * @param pod the name of the target pod, or empty
+ * @param zone the topology zone, or empty
+ */
     record Endpoint(InetAddress address, String text, String hostname, String pod, String zone) {
         private static final int MAX_LABEL = 63;
 
         /**
-         * Its name below the service's.
-         *
-         * @param podNames whether pods' names come before addresses with dashes
-         */
+ * Returns the endpoint's DNS label: its hostname if set, otherwise its dashed address.
+ * @param podNames whether to prefer the pod name to the dashed address
+ */
         String label(boolean podNames) {
             if (!hostname.isEmpty()) {
                 return hostname;
@@ -144,7 +152,9 @@ public sealed interface ClusterObject {
         }
     }
 
-    /** A pod that has an address. */
+    /**
+ * A pod with an IP address.
+ */
     record Pod(ResourceKey key, InetAddress address, Map<String, String> labels)
             implements ClusterObject {
         public Pod {

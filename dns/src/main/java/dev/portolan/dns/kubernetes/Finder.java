@@ -12,11 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds what the names of services and pods lead to. */
+/**
+ * Looks up a parsed service or pod name in the {@link ClusterIndex}, independently of the query type.
+ */
 record Finder(NamesSettings settings, ClusterIndex index) {
     /**
-     * @param clusterSet whether the name is one of the cluster set, not of this cluster
-     */
+ * Returns the addresses and ports, or the CNAME target, of a name.
+ * @param clusterSet whether to search ServiceImports instead of local Services
+ */
     Finding find(AskedName asked, boolean clusterSet) {
         if (asked.kind().isEmpty()) {
             return Finding.NO_DATA;
@@ -154,7 +157,9 @@ record Finder(NamesSettings settings, ClusterIndex index) {
                         && asked.cluster().equalsIgnoreCase(cluster));
     }
 
-    /** Whether an endpoint is in the zone of the cloud that is asked for, if one is. */
+    /**
+ * Returns true if the query names no topology zone, or names the endpoint's zone.
+ */
     private static boolean isNear(AskedName asked, Endpoint endpoint) {
         return asked.topology().isEmpty()
                 || endpoint.zone().equalsIgnoreCase(asked.topology().get().zone());
@@ -166,16 +171,17 @@ record Finder(NamesSettings settings, ClusterIndex index) {
                         || asked.protocol().equalsIgnoreCase(port.protocol()));
     }
 
-    /** The labels of a service's name below the zone. */
+    /**
+ * Returns the labels of a service's name relative to the zone.
+ */
     static List<String> serviceLabels(ServiceName name) {
         return List.of(name.name(), name.namespace().name(), "svc");
     }
 
     /**
-     * The labels of an endpoint's name below the zone.
-     *
-     * @param cluster that it is in, or empty in the zone of one cluster
-     */
+ * Returns the labels of an endpoint's name relative to the zone.
+ * @param cluster the source cluster in a cluster set zone, otherwise empty
+ */
     static List<String> endpointLabels(ServiceName name, String label, String cluster) {
         return cluster.isEmpty()
                 ? List.of(label, name.name(), name.namespace().name(), "svc")

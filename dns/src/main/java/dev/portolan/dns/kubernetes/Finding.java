@@ -3,29 +3,37 @@ package dev.portolan.dns.kubernetes;
 import java.net.InetAddress;
 import java.util.List;
 
-/** What stands behind a name. */
+/**
+ * The result of looking up a name in a cluster zone, before it is converted to records.
+ */
 sealed interface Finding {
     Finding NO_NAME = new NoName();
     Finding NO_DATA = new Targets(List.of());
 
-    /** There is no such name. */
+    /**
+ * The name does not exist.
+ */
     record NoName() implements Finding {}
 
-    /** It leads to these; the name exists even where there are none. */
+    /**
+ * The name exists and resolves to these targets. An empty list means NODATA.
+ */
     record Targets(List<Target> targets) implements Finding {
         public Targets {
             targets = List.copyOf(targets);
         }
     }
 
-    /** Another name stands for it. */
+    /**
+ * The name belongs to an ExternalName service.
+ * @param name the CNAME target
+ */
     record Alias(String name) implements Finding {}
 
     /**
-     * An address and port.
-     *
-     * @param labels of the name that has the address alone, below the zone
-     * @param port for SRV records; -1 where there is none to tell
-     */
+ * An address and port that a name resolves to.
+ * @param labels the SRV target name, relative to the zone
+ * @param port the port for SRV records, or -1 if there is none
+ */
     record Target(List<String> labels, InetAddress address, int port) {}
 }

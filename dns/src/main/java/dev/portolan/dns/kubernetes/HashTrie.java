@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * An immutable map that shares most of itself with its changed copies (a hash array mapped trie;
- * Bagwell, <i>Ideal Hash Trees</i>, 2001): a change costs a few small arrays, whatever the size.
+ * A persistent map, implemented as a hash array mapped trie (Bagwell, <i>Ideal Hash Trees</i>, 2001). An update copies only the few small arrays on the path to the key.
  */
 final class HashTrie<K, V> {
     private static final int BITS = 5;
@@ -27,17 +26,18 @@ final class HashTrie<K, V> {
     private sealed interface Node<K, V> {}
 
     /**
-     * Up to 32 nodes, by five bits of the hash.
-     *
-     * @param used a bit for each place that is taken; its nodes stand in this order
-     */
+ * An inner node with up to 32 children, selected by five bits of the hash.
+ * @param used one bit per occupied slot; {@code nodes} holds the children in bit order
+ */
     private record Branch<K, V>(int used, List<Node<K, V>> nodes) implements Node<K, V> {
         int position(int bit) {
             return Integer.bitCount(used & (bit - 1));
         }
     }
 
-    /** The entries of one hash: nearly always one. */
+    /**
+ * The entries that share a hash. There is more than one only after a collision.
+ */
     private record Leaf<K, V>(int hash, List<Entry<K, V>> entries) implements Node<K, V> {
         @Nullable V get(K key) {
             for (Entry<K, V> entry : entries) {
@@ -48,7 +48,9 @@ final class HashTrie<K, V> {
             return null;
         }
 
-        /** Without the key where {@code value} is null. */
+        /**
+ * Returns a copy with the key set to {@code value}, or removed if {@code value} is null.
+ */
         Leaf<K, V> with(K key, @Nullable V value) {
             List<Entry<K, V>> changed = new ArrayList<>(entries.size() + 1);
             for (Entry<K, V> entry : entries) {
@@ -78,7 +80,9 @@ final class HashTrie<K, V> {
         return node instanceof Leaf<K, V> leaf && leaf.hash() == hash ? leaf.get(key) : null;
     }
 
-    /** Hands over every value, in no order. */
+    /**
+ * Visits every value in unspecified order.
+ */
     void forEach(Consumer<V> use) {
         forEach(root, use);
     }
@@ -127,7 +131,9 @@ final class HashTrie<K, V> {
         return new Branch<>(branch.used(), List.copyOf(nodes));
     }
 
-    /** A branch with this leaf alone, so that another hash finds room beside it. */
+    /**
+ * Moves a leaf one level down, so that a key with a different hash can become its sibling.
+ */
     private static <K, V> Branch<K, V> above(Leaf<K, V> leaf, int shift) {
         return new Branch<>(bit(leaf.hash(), shift), List.of(leaf));
     }
@@ -143,7 +149,9 @@ final class HashTrie<K, V> {
         return 1 << (hash >>> shift & MASK);
     }
 
-    /** Spread, because addresses and short names differ in few bits only. */
+    /**
+ * Mixes the hash code, because IP addresses and short names differ in only a few bits.
+ */
     private static int hash(Object key) {
         int hash = key.hashCode() * 0x9E3779B9;
         return hash ^ hash >>> 15;

@@ -3,13 +3,17 @@ package dev.portolan.dns.kubernetes;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** Addresses as Kubernetes and the names of pods write them. */
+/**
+ * A parser for the IP addresses in Kubernetes objects and pod DNS names.
+ */
 final class IpText {
     private static final int MAX_LENGTH = 45;
 
     private IpText() {}
 
-    /** Empty where {@code text} is no literal address. Never asks a name server. */
+    /**
+ * Parses an IP literal, or returns empty if it is invalid. Never performs a DNS lookup.
+ */
     static Optional<InetAddress> parse(String text) {
         if (text.isEmpty() || text.length() > MAX_LENGTH || !isPlain(text)) {
             return Optional.empty();
@@ -21,13 +25,17 @@ final class IpText {
         }
     }
 
-    /** {@code 10-240-0-1} and {@code 2001-db8--1}, as the names of pods have them. */
+    /**
+ * Parses the dashed form used in pod names, such as {@code 10-240-0-1} or {@code 2001-db8--1}.
+ */
     static Optional<InetAddress> parseDashed(String label) {
         boolean four = label.chars().filter(c -> c == '-').count() == 3 && !label.contains("--");
         return parse(label.replace('-', four ? '.' : ':'));
     }
 
-    /** Neither a scope, which would look at the machine's interfaces, nor a short form of IPv4. */
+    /**
+ * Rejects two forms that the JDK accepts: abbreviated IPv4 addresses, and scope IDs, which make it query the network interfaces.
+ */
     private static boolean isPlain(String text) {
         int dots = 0;
         boolean six = false;

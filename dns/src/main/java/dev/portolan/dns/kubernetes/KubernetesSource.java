@@ -6,19 +6,24 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 
-/** Where the objects of Kubernetes clusters come from. */
+/**
+ * The port through which the DNS server lists and watches the objects of a Kubernetes cluster.
+ */
 @FunctionalInterface
 public interface KubernetesSource {
-    /** Reaches no cluster: what it is asked for never comes. */
+    /**
+ * A source that delivers no events and never syncs.
+ */
     KubernetesSource NONE = (wanted, listener) -> () -> {};
 
     /**
-     * Tells of all objects of some kinds, and of every change, until closed. Returns at once, and
-     * goes on trying while the cluster does not answer.
-     */
+ * Delivers the requested objects and all later changes to the listener until the result is closed. Returns immediately, and keeps retrying while the API server is unreachable.
+ */
     AutoCloseable follow(Wanted wanted, Listener listener);
 
-    /** What is wanted of which cluster. */
+    /**
+ * The cluster to connect to and the kinds to watch.
+ */
     record Wanted(ClusterAccess access, Limits limits, List<Kind> kinds) {
         public Wanted {
             kinds = List.copyOf(kinds);
@@ -26,36 +31,37 @@ public interface KubernetesSource {
     }
 
     /**
-     * How much the cluster's API may be asked; 0 for what the client does by itself.
-     *
-     * @param perSecond requests in a second on average
-     * @param burst requests at once before that counts
-     * @param inFlight requests that are not answered yet
-     */
+ * Client-side limits on API requests. A value of 0 selects the client's default.
+ * @param perSecond the average number of requests per second
+ * @param burst the number of requests allowed before the rate limit applies
+ * @param inFlight the maximum number of concurrent requests
+ */
     record Limits(double perSecond, int burst, int inFlight) {
         public static final Limits NONE = new Limits(0, 0, 0);
     }
 
     /**
-     * A kind of object that is wanted.
-     *
-     * @param labels a selector as {@code kubectl -l} has it; empty for all objects
-     * @param required whether the cluster has the kind for certain; of others there may be none
-     */
+ * A kind of object to watch.
+ * @param labels a selector in {@code kubectl -l} syntax, or empty for all objects
+ * @param required false if the cluster might not serve the kind
+ */
     record Kind(ResourceType type, String labels, boolean required) {}
 
-    /** Hears of objects; called by many threads. */
+    /**
+ * A receiver of watch events. Called from multiple threads.
+ */
     interface Listener {
         /**
-         * An object is there, or is another than before.
-         *
-         * @param object may lack its kind, as the elements of lists do
-         */
+ * Called when an object is added or modified.
+ * @param object the object; may lack the {@code kind} field, as list items do
+ */
         void present(ResourceType type, Document object);
 
         void gone(ResourceKey key);
 
-        /** Everything that there was at the beginning has been told. Called once. */
+        /**
+ * Called once, after the initial lists have been delivered.
+ */
         void synced();
     }
 }

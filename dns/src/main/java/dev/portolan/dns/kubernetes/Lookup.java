@@ -1,34 +1,57 @@
 package dev.portolan.dns.kubernetes;
 
 /**
- * Something that objects are found by.
- *
- * @param value of the type that the relation says
+ * A secondary key in the {@link ClusterIndex}.
+ * @param value the indexed value, whose class depends on the {@link Relation}
  */
 record Lookup(Relation relation, Object value) {
-    /** What a lookup leads to, and by what. */
+    /**
+ * The secondary indexes.
+ */
     enum Relation {
-        /** The Service of a {@link dev.portolan.discovery.ServiceName}. */
+        /**
+ * Services by {@link dev.portolan.discovery.ServiceName}.
+ */
         SERVICE,
-        /** The ServiceImport of a {@link dev.portolan.discovery.ServiceName}. */
+        /**
+ * ServiceImports by {@link dev.portolan.discovery.ServiceName}.
+ */
         IMPORT,
-        /** The slices of a {@link dev.portolan.discovery.ServiceName} in this cluster. */
+        /**
+ * Local EndpointSlices by {@link dev.portolan.discovery.ServiceName}.
+ */
         ENDPOINTS,
-        /** The slices of a {@link dev.portolan.discovery.ServiceName} in the cluster set. */
+        /**
+ * Imported EndpointSlices by {@link dev.portolan.discovery.ServiceName}.
+ */
         IMPORTED_ENDPOINTS,
-        /** Services by a virtual {@link java.net.InetAddress}. */
+        /**
+ * Services by cluster IP, an {@link java.net.InetAddress}.
+ */
         CLUSTER_ADDRESS,
-        /** ServiceImports by a virtual {@link java.net.InetAddress}. */
+        /**
+ * ServiceImports by cluster set IP, an {@link java.net.InetAddress}.
+ */
         IMPORT_ADDRESS,
-        /** Services by an {@link java.net.InetAddress} for clients outside of the cluster. */
+        /**
+ * Services by external IP or load balancer IP, an {@link java.net.InetAddress}.
+ */
         OUTSIDE_ADDRESS,
-        /** Slices by the {@link java.net.InetAddress} of an endpoint. */
+        /**
+ * EndpointSlices by endpoint IP, an {@link java.net.InetAddress}.
+ */
         ENDPOINT_ADDRESS,
-        /** Pods by their {@link java.net.InetAddress}. */
+        /**
+ * Pods by pod IP, an {@link java.net.InetAddress}.
+ */
         POD_ADDRESS,
-        /** A namespace by its name. */
+        /**
+ * Namespaces by name.
+ */
         NAMESPACE,
-        /** All Services of the type ExternalName, by an empty string. */
+        /**
+ * All ExternalName services. The value is always the empty string.
+ */
         ALIASES
     }
 }

@@ -12,15 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The names and addresses of this server itself: of the services that have it as an endpoint, or
- * else {@code ns.dns} with its own addresses.
- *
- * @param own the addresses of this machine or pod
+ * The names and addresses that this server advertises in NS and glue records. They come from the Services that have this server as an endpoint. Without such a Service, the server is {@code ns.dns} with its local addresses.
+ * @param own the IP addresses of this host or pod
  */
 record NameServers(NamesSettings settings, ClusterIndex index, List<InetAddress> own) {
     static final List<String> DEFAULT = List.of("ns", "dns");
 
-    /** As clients inside of the cluster reach it. */
+    /**
+ * Returns this server's names and addresses for clients inside the cluster.
+ */
     List<Target> inside() {
         List<Target> servers = new ArrayList<>();
         for (InetAddress address : own) {
@@ -47,7 +47,9 @@ record NameServers(NamesSettings settings, ClusterIndex index, List<InetAddress>
         }
     }
 
-    /** As clients outside of the cluster reach it. */
+    /**
+ * Returns this server's addresses for clients outside the cluster.
+ */
     List<InetAddress> outside() {
         List<InetAddress> servers = new ArrayList<>();
         for (InetAddress address : own) {

@@ -7,17 +7,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What of a cluster has names, and in which zones.
- *
- * @param zones that are answered for; reverse zones among them get PTR records
- * @param clusterSetZones those of them that hold the names of the cluster set (KEP-1645)
- * @param ttl of records, in seconds
- * @param pods which pods have names
- * @param podNames whether endpoints without a hostname are called after their pod
- * @param ignoreEmpty whether services with an address but without ready endpoints have no name
- * @param zonal whether endpoints can be asked for by the zone of the cloud that they are in
- * @param namespaces that have names; empty for all
- * @param fallthrough the zones in which unknown names are handed on; empty where there are none
+ * The options of the {@code kubernetes} plugin that determine which objects get DNS records, and in which zones.
+ * @param zones the served zones; reverse zones get PTR records
+ * @param clusterSetZones the subset of the zones that serves ServiceImports (KEP-1645)
+ * @param podNames whether an endpoint without a hostname is named after its pod
+ * @param ignoreEmpty whether a ClusterIP service without ready endpoints gets NXDOMAIN
+ * @param zonal whether a query can select endpoints by topology zone
+ * @param namespaces the exposed namespaces, or empty for all
+ * @param fallthrough the zones in which unknown names go to the next plugin, if configured
  */
 public record NamesSettings(
         List<DomainName> zones,
@@ -38,12 +35,18 @@ public record NamesSettings(
         fallthrough = fallthrough.map(List::copyOf);
     }
 
-    /** Which pods have names. */
+    /**
+ * The modes of the {@code pods} option, which controls {@code ADDRESS.NAMESPACE.pod} records.
+ */
     public enum Pods {
         DISABLED,
-        /** Whatever has the form of an address: anybody can make a name for any address. */
+        /**
+ * Answers for any well-formed address, without checking that a pod has it.
+ */
         INSECURE,
-        /** Those that there are in the namespace. */
+        /**
+ * Answers only if a pod in the namespace has the address.
+ */
         VERIFIED
     }
 
@@ -51,17 +54,23 @@ public record NamesSettings(
         return zone.isWithin(REVERSE);
     }
 
-    /** Whether a zone has the names of the cluster set. */
+    /**
+ * Returns true if the zone serves ServiceImports instead of local Services.
+ */
     public boolean isClusterSet(DomainName zone) {
         return clusterSetZones.contains(zone);
     }
 
-    /** The zone in which PTR records name services of this cluster. */
+    /**
+ * Returns the zone for PTR targets of local services.
+ */
     Optional<DomainName> homeZone() {
         return zones.stream().filter(zone -> !isReverse(zone) && !isClusterSet(zone)).findFirst();
     }
 
-    /** The zone in which PTR records name services of the cluster set. */
+    /**
+ * Returns the zone for PTR targets of imported services.
+ */
     Optional<DomainName> clusterSetZone() {
         return clusterSetZones.stream().findFirst();
     }
@@ -70,7 +79,9 @@ public record NamesSettings(
         return fallthrough.isPresent() && fallthrough.get().stream().anyMatch(name::isWithin);
     }
 
-    /** Whether names of a namespace are to be known at all. */
+    /**
+ * Returns true if the {@code namespaces} option allows records for the namespace.
+ */
     boolean exposes(String namespace) {
         return namespaces.isEmpty() || namespaces.contains(namespace);
     }

@@ -22,18 +22,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Takes out of Kubernetes objects what names need of them. */
+/**
+ * Extracts the fields that DNS needs from Services, ServiceImports, EndpointSlices, Pods and Namespaces.
+ */
 public final class ObjectReader {
     public static final ResourceType SERVICE_IMPORTS =
             new ResourceType(ResourceType.MCS_GROUP, "serviceimports");
 
-    /** The label of slices that were imported from other clusters. */
+    /**
+ * The label that names the service of an imported EndpointSlice.
+ */
     public static final String IMPORTED_NAME = "multicluster.kubernetes.io/service-name";
 
     private static final String SERVICE_NAME = "kubernetes.io/service-name";
     private static final String SOURCE_CLUSTER = "multicluster.kubernetes.io/source-cluster";
 
-    /** Phases of pods whose address may be another pod's by now. */
+    /**
+ * The phases in which a pod's IP may already have been assigned to another pod.
+ */
     private static final Set<String> OVER = Set.of("Succeeded", "Failed", "Unknown");
 
     private static final Map<ResourceType, Reader> READERS =
@@ -56,7 +62,9 @@ public final class ObjectReader {
         Optional<ClusterObject> read(ResourceKey key, Document object);
     }
 
-    /** Empty where the object has no part in any name, as a pod without an address. */
+    /**
+ * Parses an object. Returns empty if it does not affect DNS, such as a pod without an IP.
+ */
     public static Optional<ClusterObject> read(ResourceType type, Document object) {
         Reader reader = READERS.get(type);
         return reader == null ? Optional.empty() : reader.read(key(type, object), object);
@@ -170,7 +178,9 @@ public final class ObjectReader {
         return texts;
     }
 
-    /** An empty string where there is nothing or null. */
+    /**
+ * Returns the field's text, or an empty string if the field is missing or null.
+ */
     private static String text(JsonNode node, String field) {
         return node.path(field).asText("");
     }

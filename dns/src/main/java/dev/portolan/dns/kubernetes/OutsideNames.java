@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Names of services for clients outside of the cluster, as CoreDNS's {@code k8s_external} has them.
- *
+ * Answers queries for the external addresses of Services, as CoreDNS's {@code k8s_external} does.
+ * 
  * <pre>
- * SERVICE.NAMESPACE.ZONE                   external addresses, and those of load balancers
- * _PORT._PROTOCOL.SERVICE.NAMESPACE.ZONE   SRV
+ * SERVICE.NAMESPACE.ZONE                   external IPs and load balancer addresses
+ * _PORT._PROTOCOL.SERVICE.NAMESPACE.ZONE   SRV records
  * ENDPOINT.SERVICE.NAMESPACE.ZONE          an endpoint of a headless service
  * ns1.APEX.ZONE                            this server
  * </pre>
@@ -35,11 +35,10 @@ public final class OutsideNames {
     private final String source;
 
     /**
-     * What the directive says.
-     *
-     * @param apex the label below which this server has its own name
-     * @param headless whether endpoints of headless services are answered too
-     */
+ * The options of the {@code k8s_external} directive.
+ * @param apex the APEX label in this server's name, {@code ns1.APEX.ZONE}
+ * @param headless whether to serve the endpoints of headless services
+ */
     public record Settings(List<DomainName> zones, String apex, int ttl, boolean headless) {
         public Settings {
             zones = List.copyOf(zones);
@@ -47,8 +46,9 @@ public final class OutsideNames {
     }
 
     /**
-     * @param source the plugin, for metrics and logs
-     */
+ * Creates a responder for the cluster's current index.
+ * @param source the plugin name, for metrics and logs
+ */
     public OutsideNames(Settings settings, ServedCluster cluster, String source) {
         this.settings = settings;
         this.cluster = cluster;
@@ -57,8 +57,9 @@ public final class OutsideNames {
     }
 
     /**
-     * @param zone of the settings that the name is in
-     */
+ * Returns the response to a query.
+ * @param zone the configured zone that contains the query name
+ */
     public Reply answer(Query query, DomainName zone, ClusterNames.Elsewhere elsewhere) {
         if (query.type() == RecordType.AXFR || query.type() == RecordType.IXFR) {
             return Reply.failure(ResponseCode.REFUSED, source, "");
@@ -120,7 +121,7 @@ public final class OutsideNames {
         try {
             ip = InetAddress.getByAddress(address);
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("an address has 4 or 16 bytes", e);
+            throw new IllegalArgumentException("an IP address must be 4 or 16 bytes long", e);
         }
         List<ResourceRecord> names =
                 index.servicesOutsideAt(ip).stream()
@@ -141,9 +142,9 @@ public final class OutsideNames {
     }
 
     /**
-     * @param labels from the zone on: namespace, service, and perhaps protocol and port, or
-     *     endpoint
-     */
+ * Answers a query for a namespace or a name below it.
+ * @param labels rightmost first: namespace, service, then optionally an endpoint, or a protocol and a port
+ */
     private Reply service(
             Query query, DomainName zone, List<String> labels, ClusterNames.Elsewhere elsewhere) {
         var finder = new Finder(cluster.settings(), index);

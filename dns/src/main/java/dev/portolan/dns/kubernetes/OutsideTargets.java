@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where clients outside of the cluster reach a service.
- *
- * @param hosts names that a cloud's load balancers have in place of addresses
+ * The addresses and ports at which clients outside the cluster reach a service.
+ * @param hosts the load balancers that have a host name instead of an IP
  */
 record OutsideTargets(List<Target> targets, List<Host> hosts) {
     OutsideTargets {
@@ -24,9 +23,10 @@ record OutsideTargets(List<Target> targets, List<Host> hosts) {
     }
 
     /**
-     * @param labels of the name below the zone, the leftmost first
-     * @param headless whether endpoints are reached from outside
-     */
+ * Returns the service's targets that match a query name.
+ * @param labels the labels below the zone, leftmost first
+ * @param headless whether to expose endpoint addresses
+ */
     static OutsideTargets of(
             Service service, List<String> labels, Finder finder, boolean headless) {
         List<String> inside = new ArrayList<>(labels);
@@ -68,7 +68,9 @@ record OutsideTargets(List<Target> targets, List<Host> hosts) {
         return new OutsideTargets(targets, List.of());
     }
 
-    /** Names for clients outside have no {@code svc}. */
+    /**
+ * Removes the trailing {@code svc} label, which external names do not have.
+ */
     private static Target withoutKind(Target inside) {
         List<String> labels = inside.labels();
         return new Target(labels.subList(0, labels.size() - 1), inside.address(), inside.port());

@@ -7,15 +7,15 @@ import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * What a cluster tells of a query, by CoreDNS's labels: {@code kubernetes/namespace} and other
- * parts of the name, and {@code kubernetes/client-pod-name} and others of the pod that asks, where
- * pods are known.
+ * The values that the {@code kubernetes} plugin provides to the {@code metadata} plugin, under CoreDNS's labels. Labels such as {@code kubernetes/namespace} describe the query name. Labels such as {@code kubernetes/client-pod-name} describe the client pod and need {@code pods verified}.
  */
 public record QueryFacts(ServedCluster cluster, DomainName name, InetAddress client) {
     private static final String PREFIX = "kubernetes/";
     private static final String CLIENT_LABEL = "client-label/";
 
-    /** Empty where the label is another plugin's, or says nothing of this query. */
+    /**
+ * Returns a label's value, or empty if the label belongs to another plugin or does not apply to this query.
+ */
     public Optional<String> value(String label) {
         if (!label.startsWith(PREFIX)) {
             return Optional.empty();

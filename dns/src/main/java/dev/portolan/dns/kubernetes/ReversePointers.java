@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the names of an address: of this cluster, or else of the cluster set. */
+/**
+ * The reverse lookup from an IP address to service and endpoint names. Local services take precedence over imported ones.
+ */
 record ReversePointers(NamesSettings settings, ClusterIndex index) {
     List<DomainName> find(InetAddress address) {
         List<DomainName> home =
@@ -20,7 +22,9 @@ record ReversePointers(NamesSettings settings, ClusterIndex index) {
                 : home;
     }
 
-    /** A virtual address belongs to one service; an endpoint may be one of several. */
+    /**
+ * Returns the one service with this cluster IP, or else every endpoint name with this IP. A pod can back several services.
+ */
     private List<DomainName> home(InetAddress address, DomainName zone) {
         Optional<Service> service = exposed(index.servicesAt(address));
         return service.isPresent()

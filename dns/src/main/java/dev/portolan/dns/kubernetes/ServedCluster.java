@@ -8,22 +8,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster that a server block has names of, for the plugins beside {@code kubernetes} that need
- * it too.
- *
- * @param own the addresses of this machine or pod
+ * The cluster that a server block's {@code kubernetes} plugin serves. Shared with {@code autopath} and {@code k8s_external}.
+ * @param own the IP addresses of this host or pod
  */
 public record ServedCluster(NamesSettings settings, ClusterFeed feed, List<InetAddress> own) {
     public ServedCluster {
         own = List.copyOf(own);
     }
 
-    /** The longest of the zones that {@code name} is in. */
+    /**
+ * Returns the most specific served zone that contains {@code name}.
+ */
     public Optional<DomainName> zoneOf(DomainName name) {
         return longest(settings.zones(), name);
     }
 
-    /** The longest of some zones that {@code name} is in. */
+    /**
+ * Returns the most specific of the given zones that contains {@code name}.
+ */
     public static Optional<DomainName> longest(List<DomainName> zones, DomainName name) {
         DomainName best = null;
         for (DomainName zone : zones) {
@@ -35,9 +37,8 @@ public record ServedCluster(NamesSettings settings, ClusterFeed feed, List<InetA
     }
 
     /**
-     * The zones that a pod's resolver tries for short names, the first first, as the kubelet writes
-     * them; empty where the client is no known pod, or pods are not known at all.
-     */
+ * Returns the search domains that the kubelet configures for the client pod, in order. Returns an empty list if the client is not a known pod or the name is outside the served zones.
+ */
     public List<DomainName> searchPath(InetAddress client, DomainName name) {
         Optional<DomainName> zone = zoneOf(name);
         if (zone.isEmpty()) {
@@ -54,7 +55,9 @@ public record ServedCluster(NamesSettings settings, ClusterFeed feed, List<InetA
         return path;
     }
 
-    /** The pod that has an address, where pods are known: with {@code pods verified}. */
+    /**
+ * Returns a pod with the address. Pods are indexed only with {@code pods verified}.
+ */
     Optional<ClusterObject.Pod> podAt(InetAddress address) {
         return feed.index().podsAt(address).stream().findFirst();
     }

@@ -11,12 +11,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Makes records of what a name leads to. */
+/**
+ * Builds the A, AAAA and SRV records of one owner name from the targets of a lookup.
+ */
 record ServiceRecords(DomainName owner, DomainName zone, int ttl) {
-    /** SRV records, and the addresses of the names in them. */
+    /**
+ * SRV records, with the addresses of their targets for the additional section.
+ */
     record Services(List<ResourceRecord> answers, List<ResourceRecord> additional) {}
 
-    /** One record for each different address of the family that {@code type} has. */
+    /**
+ * Returns one record per distinct address of the family that {@code type} (A or AAAA) selects.
+ */
     List<ResourceRecord> addresses(List<Target> targets, int type) {
         int length = type == RecordType.A ? 4 : 16;
         List<ResourceRecord> records = new ArrayList<>(targets.size());
@@ -31,9 +37,8 @@ record ServiceRecords(DomainName owner, DomainName zone, int ttl) {
     }
 
     /**
-     * SRV records, one for each different name and port. All weigh the same: their part of a
-     * hundred, counted before equal ones are left out, and at least 1.
-     */
+ * Returns one SRV record per distinct name and port. Every record has the same weight: 100 divided by the number of targets including duplicates, and at least 1.
+ */
     Services targets(List<Target> targets) {
         int weight = weight(targets.size());
         List<ResourceRecord> answers = new ArrayList<>();
@@ -54,10 +59,14 @@ record ServiceRecords(DomainName owner, DomainName zone, int ttl) {
         return new Services(answers, additional);
     }
 
-    /** A name elsewhere, with the port to reach there. */
+    /**
+ * An external host name and port, such as a cloud load balancer's.
+ */
     record Host(DomainName name, int port) {}
 
-    /** SRV records for names elsewhere. */
+    /**
+ * Returns one SRV record per distinct host and port.
+ */
     List<ResourceRecord> services(List<Host> hosts) {
         int weight = weight(hosts.size());
         return hosts.stream()

@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Everything below one zone of a cluster, for secondaries: the names of services, their ports and
- * the endpoints of headless ones. Names of pods are not among them.
+ * Lists a cluster zone for AXFR: services, their ports, and the endpoints of headless services. Pod records are not transferred.
  */
 record WholeZone(NamesSettings settings, ClusterIndex index, DomainName zone) {
-    /** Without the records of the zone itself. */
+    /**
+ * Returns the records of all exposed services. The caller adds the SOA and NS records.
+ */
     List<ResourceRecord> services() {
         boolean clusterSet = settings.isClusterSet(zone);
         var finder = new Finder(settings, index);
@@ -82,7 +83,9 @@ record WholeZone(NamesSettings settings, ClusterIndex index, DomainName zone) {
         }
     }
 
-    /** Ports without a name have none here either. */
+    /**
+ * Adds the {@code _PORT._PROTOCOL} SRV record. Unnamed ports have none.
+ */
     private void addPort(
             DomainName service,
             int weight,

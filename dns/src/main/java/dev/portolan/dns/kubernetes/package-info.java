@@ -1,7 +1,5 @@
 /**
- * The names of one Kubernetes cluster (<i>Kubernetes DNS-Based Service Discovery</i> 1.1.0, with
- * what CoreDNS adds): an immutable index of its objects, and pure functions from a question to a
- * reply. The objects come through the port {@link dev.portolan.dns.kubernetes.KubernetesSource}.
+ * DNS for the services and pods of one Kubernetes cluster, as defined by <i>Kubernetes DNS-Based Service Discovery</i> 1.1.0 and extended by CoreDNS. Watch events from a {@link dev.portolan.dns.kubernetes.KubernetesSource} update an immutable index, and pure functions answer queries from that index.
  */
 @NullMarked
 package dev.portolan.dns.kubernetes;

@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
  * Parses the entries of a DNSEndpoint, whose targets are in zone file syntax (RFC 1035 §5). Pure.
  */
 public final class EndpointRecords {
-    /** The default of ExternalDNS, in seconds. */
+    /**
+ * The default of ExternalDNS.
+ */
     private static final long DEFAULT_TTL = 300;
 
     private static final int MAX_STRING_BYTES = 255;

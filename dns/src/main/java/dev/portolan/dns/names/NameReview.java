@@ -26,7 +26,9 @@ public final class NameReview {
     private final GlobalNamesBuilder builder = new GlobalNamesBuilder();
     private Map<ResourceKey, Revision> revisions = Map.of();
 
-    /** The stored objects, and the names that follow from them. */
+    /**
+ * The stored objects, and the DNS names built from them.
+ */
     record Snapshot(GlobalNames names, List<StoredObject> objects) {}
 
     public NameReview(ResourceStore store) {

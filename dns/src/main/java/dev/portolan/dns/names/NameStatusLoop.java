@@ -37,12 +37,16 @@ public final class NameStatusLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NameStatusLoop.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** The most writes for one namespace in a pass, so that other namespaces do not wait long. */
+    /**
+ * The write limit per namespace and pass, so that one namespace cannot starve the others.
+ */
     private static final int WRITES_PER_NAMESPACE = 100;
 
     private record Status(long observedGeneration, List<Condition> conditions) {}
 
-    /** The inputs for which an object's status was found to be right. */
+    /**
+ * The inputs that determine an object's status.
+ */
     private record Checked(Revision revision, List<NameRefusal> refusals) {}
 
     private final ResourceStore store;
@@ -52,7 +56,9 @@ public final class NameStatusLoop implements AutoCloseable {
     private final Thread thread = Thread.ofVirtual().name("dns-name-status").unstarted(this::run);
     private volatile boolean closed;
 
-    /** Owned by the loop's thread. */
+    /**
+ * The inputs for which each object's status is known to be correct. Confined to the controller's thread.
+ */
     private Map<ResourceKey, Checked> checked = Map.of();
 
     private NameStatusLoop(ResourceStore store, Leadership leadership, InstantSource clock) {
@@ -62,7 +68,9 @@ public final class NameStatusLoop implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Starts the loop on a thread of its own. */
+    /**
+ * Starts the controller on its own thread.
+ */
     public static NameStatusLoop start(
             ResourceStore store, Leadership leadership, InstantSource clock) {
         var loop = new NameStatusLoop(store, leadership, clock);

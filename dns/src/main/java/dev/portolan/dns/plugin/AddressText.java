@@ -2,7 +2,9 @@ package dev.portolan.dns.plugin;
 
 import java.net.InetAddress;
 
-/** Addresses as people write them: IPv6 with its zeros left out (RFC 5952), and no scope. */
+/**
+ * A formatter for IP addresses. Compresses IPv6 addresses (RFC 5952) and omits the scope.
+ */
 public final class AddressText {
     private static final int GROUPS = 8;
 
@@ -21,7 +23,9 @@ public final class AddressText {
         return groups;
     }
 
-    /** The first of the longest runs of two zeros or more is written as {@code ::}. */
+    /**
+ * Joins the groups, and replaces the first longest run of two or more zero groups with {@code ::}.
+ */
     private static String ofGroups(int[] groups) {
         int gap = GROUPS;
         int longest = 1;

@@ -5,11 +5,10 @@ import dev.portolan.dns.zone.Rules;
 import java.util.function.BooleanSupplier;
 
 /**
- * What holds for a server block as a whole.
- *
- * @param payload the longest reply over UDP, in bytes, however much a client takes
- * @param rules which replies over UDP are complete: by those of CoreDNS only whole ones
- * @param open whether it is served at all; while it is not, everything is refused
+ * The options that apply to a whole server block.
+ * @param payload the maximum UDP response size in bytes, even if the client advertises more
+ * @param rules decides when TC is set; CoreDNS sets it even if only additional records are omitted
+ * @param open while false, the block refuses all queries
  */
 public record BlockTerms(int payload, Rules rules, BooleanSupplier open) {
     public static final BlockTerms DEFAULT =

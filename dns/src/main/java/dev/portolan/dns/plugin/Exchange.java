@@ -3,11 +3,10 @@ package dev.portolan.dns.plugin;
 import dev.portolan.dns.wire.Reply;
 
 /**
- * A request that has been answered, with what it took.
- *
- * @param requestBytes the length of the query
- * @param replyBytes the length of the reply as sent
- * @param nanos from its arrival to its reply
+ * A completed request and its reply, passed to plugins for logging and metrics.
+ * @param requestBytes the wire size of the query
+ * @param replyBytes the wire size of the reply
+ * @param nanos the time from receiving the query to encoding the reply
  */
 public record Exchange(
         Request request, Reply reply, int requestBytes, int replyBytes, long nanos) {}

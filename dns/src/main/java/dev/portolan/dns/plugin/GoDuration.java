@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as Go, and so a Corefile, writes them: {@code 30s}, {@code 1m30s}, {@code 0.5s}. */
+/**
+ * A parser for Go's duration syntax, which Corefiles use: {@code 30s}, {@code 1m30s}, {@code 0.5s}.
+ */
 public final class GoDuration {
     private static final Pattern WHOLE =
             Pattern.compile("(?:[0-9]+(?:\\.[0-9]+)?(?:ns|us|µs|ms|s|m|h))+");
@@ -31,8 +33,9 @@ public final class GoDuration {
     private GoDuration() {}
 
     /**
-     * @throws IllegalArgumentException when {@code text} is no duration
-     */
+ * Parses a non-negative duration.
+ * @throws IllegalArgumentException if {@code text} is invalid
+ */
     public static Duration parse(String text) {
         if (text.equals("0")) {
             return Duration.ZERO;

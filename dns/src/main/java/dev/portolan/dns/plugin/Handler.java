@@ -2,7 +2,9 @@ package dev.portolan.dns.plugin;
 
 import dev.portolan.dns.wire.Reply;
 
-/** Answers requests: the rest of the chain, as a plugin sees it. Safe for use by many threads. */
+/**
+ * A function that answers requests, usually the rest of the plugin chain. Implementations must be thread-safe.
+ */
 @FunctionalInterface
 public interface Handler {
     Reply handle(Request request);

@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The name of this machine as the kernel has it; no name server is asked. */
+/**
+ * The local host name, read from the kernel to avoid a DNS lookup.
+ */
 public final class HostName {
     private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
 
     private HostName() {}
 
-    /** {@code localhost} where there is none. */
+    /**
+ * Returns the host name, or {@code localhost} if it is unavailable.
+ */
     public static String get() {
         try {
             String name = Files.readString(KERNEL).strip();

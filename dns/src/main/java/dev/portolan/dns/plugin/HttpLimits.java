@@ -6,20 +6,18 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * How much the clients of a transport over HTTP may do at once.
- *
- * @param connections in all; 0 for no limit
- * @param streams requests on one connection of HTTP/2; 0 for no limit
+ * The concurrency limits of an HTTPS or gRPC listener.
+ * @param connections the maximum number of connections; 0 for no limit
+ * @param streams the maximum number of concurrent streams per HTTP/2 connection; 0 for no limit
  */
 public record HttpLimits(int connections, int streams) {
     public static final String MAX_CONNECTIONS = "max_connections";
     public static final String MAX_STREAMS = "max_streams";
 
     /**
-     * These limits, with those that a directive gives in their places.
-     *
-     * @param properties that the directive has
-     */
+ * Returns a copy with the limits that a directive sets.
+ * @param properties the property names that the directive allows
+ */
     public HttpLimits with(SetupInput input, Set<String> properties) {
         HttpLimits limits = this;
         Set<String> given = new HashSet<>();

@@ -5,8 +5,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * IP addresses as Go, and so a Corefile, writes them: IPv4 in four parts without leading zeros,
- * IPv6 as RFC 5952 has it.
+ * A parser and formatter for IP addresses in Go's syntax, which Corefiles use. IPv4 needs four octets without leading zeros; IPv6 is formatted according to RFC 5952.
  */
 public final class IpLiteral {
     private static final Pattern FOUR_PARTS =
@@ -14,7 +13,9 @@ public final class IpLiteral {
 
     private IpLiteral() {}
 
-    /** 4 or 16 bytes; empty where {@code text} is no address. One with a zone is none. */
+    /**
+ * Returns the 4 or 16 address bytes, or empty if {@code text} is invalid or has an IPv6 zone ID.
+ */
     public static Optional<byte[]> parse(String text) {
         if (text.contains("%") || !(text.contains(":") || FOUR_PARTS.matcher(text).matches())) {
             return Optional.empty();
@@ -26,7 +27,9 @@ public final class IpLiteral {
         }
     }
 
-    /** The shortest form, with the longest run of zeros left out. */
+    /**
+ * Formats an address, compressing the longest run of zeros in IPv6.
+ */
     public static String text(byte[] address) {
         if (address.length == 4) {
             return (address[0] & 0xff)

@@ -6,18 +6,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How an address is served. Blocks that share the address share this; where two of them differ the
- * later one counts.
- *
- * @param udpSockets that queries are spread over
- * @param read how long a new TCP connection may take to ask
- * @param write how long a client may take to fetch its replies
- * @param idle how long a TCP connection may be silent between queries
- * @param tcpQueries that one connection may ask; -1 for any number
- * @param tls for {@code tls://}, {@code https://} and {@code grpc://}; without it they are served
- *     in clear text, as CoreDNS does
- * @param https for {@code https://}
- * @param grpc for {@code grpc://}
+ * The options of one listen address, shared by all its server blocks. If two blocks set the same option, the later one wins.
+ * @param udpSockets the number of UDP sockets that share the port
+ * @param read the time allowed for the first query on a connection
+ * @param write the time allowed for a client to read its responses
+ * @param idle the time allowed between queries on a TCP connection
+ * @param tcpQueries the maximum number of queries per connection; -1 for no limit
+ * @param tls the TLS settings for {@code tls://}, {@code https://} and {@code grpc://}; if empty, they use plaintext, as in CoreDNS
+ * @param https the limits for {@code https://}
+ * @param grpc the limits for {@code grpc://}
  */
 public record Listening(
         int udpSockets,
@@ -28,7 +25,9 @@ public record Listening(
         Optional<ServerTls> tls,
         HttpLimits https,
         HttpLimits grpc) {
-    /** CoreDNS's. */
+    /**
+ * The CoreDNS defaults.
+ */
     public static final Listening DEFAULT =
             new Listening(
                     1,

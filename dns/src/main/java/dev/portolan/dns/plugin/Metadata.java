@@ -11,11 +11,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What plugins know of a query, by a label such as {@code geoip/country/code}; each value is worked
- * out when somebody asks for it. Belongs to one query and its thread.
+ * The values that plugins attach to a query, under labels such as {@code geoip/country/code}. Values are computed lazily. Not thread-safe.
  */
 public final class Metadata {
-    /** There where the plugin {@code transfer} lets the client have the whole zone. */
+    /**
+ * The label that the {@code transfer} plugin sets if the client may transfer the zone.
+ */
     public static final String TRANSFER = "transfer/to";
 
     private @Nullable Map<String, Supplier<String>> values;
@@ -29,17 +30,23 @@ public final class Metadata {
         values.put(label, value);
     }
 
-    /** The answer needs that to another question, which may be anybody's. */
+    /**
+ * Records that the response depends on an internal lookup, which another server block may answer.
+ */
     public void leadOn() {
         ledOn = true;
     }
 
-    /** Whether the answer says what others have said. */
+    /**
+ * Returns true if the response depends on an internal lookup.
+ */
     public boolean isLedOn() {
         return ledOn;
     }
 
-    /** Has {@code source} asked for every label that has no value of its own. */
+    /**
+ * Adds a fallback source for labels that were not set with {@link #put}.
+ */
     public void ask(Function<String, Optional<String>> source) {
         sources = sources.isEmpty() ? List.of(source) : with(source);
     }
@@ -51,7 +58,9 @@ public final class Metadata {
         return more;
     }
 
-    /** The same for another thread. */
+    /**
+ * Returns a copy for use on another thread.
+ */
     public Metadata copy() {
         var copy = new Metadata();
         if (values != null) {

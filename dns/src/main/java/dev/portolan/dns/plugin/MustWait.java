@@ -1,14 +1,12 @@
 package dev.portolan.dns.plugin;
 
 /**
- * Goes through the chain where a query needs a thread on which it can wait: it will be asked again
- * on one, from the beginning. It is no exception, so that plugins that look for failures of others
- * let it pass.
+ * Thrown when a query would block an I/O thread. The listener catches it and runs the query again from the start on a virtual thread. Extends {@link Error} so that plugins that catch exceptions do not treat it as a failure.
  */
 public final class MustWait extends Error {
     private static final long serialVersionUID = 1L;
 
     public MustWait() {
-        super("needs a thread that may wait", null, false, false);
+        super("the query would block an I/O thread", null, false, false);
     }
 }

@@ -6,15 +6,15 @@ import java.net.SocketException;
 import java.util.List;
 
 /**
- * The addresses by which this server is known: as the endpoint of a service, or as a name server.
+ * The server's own IP addresses, which identify it as a service endpoint or as a name server.
  */
 public final class OwnAddresses {
     private OwnAddresses() {}
 
     /**
-     * @param bound literal addresses that the server block listens on; where there are none, those
-     *     of the machine's or pod's interfaces count, without loopback
-     */
+ * Returns the bound addresses or, if there are none, the interface addresses other than loopback and link-local. Falls back to loopback.
+ * @param bound the IP literals from the {@code bind} directive
+ */
     public static List<InetAddress> of(List<String> bound) {
         if (!bound.isEmpty()) {
             return bound.stream().map(InetAddress::ofLiteral).toList();

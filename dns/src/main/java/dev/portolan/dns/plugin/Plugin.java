@@ -3,104 +3,101 @@ package dev.portolan.dns.plugin;
 import dev.portolan.dns.wire.Reply;
 
 /**
- * One link of the chain of a server block. Answers what is its own and hands on everything else.
- * One instance serves all listeners of its block, many threads at once.
+ * An element of a server block's plugin chain. A plugin answers a query or passes it to the next one. One instance serves all listeners of its block and must be thread-safe.
  */
 public interface Plugin {
-    /** What {@link #version} says where an answer must not be given again. */
+    /**
+ * The {@link #version} of a plugin that does not allow responses to be cached.
+ */
     long UNSTEADY = -1;
 
-    /** The directive's name. */
+    /**
+ * Returns the name of the plugin's directive.
+ */
     String name();
 
     /**
-     * Says whether the same question gets the same answer, as far as it is up to this plugin: a
-     * number from 0 that changes after everything that may change an answer. While it stays, an
-     * answer may be given again without {@link #serve}; {@link #observe} is told of it, with the
-     * name in the case in which it was asked first. {@link #UNSTEADY} where an answer depends on
-     * the client, the time or chance, or is to be seen each time. Must be quick, and always or
-     * never unsteady.
-     */
+ * Returns a non-negative number that increases after every change that can affect this plugin's responses. While it is unchanged, the listener's response cache may answer without calling {@link #serve}. {@link #observe} then receives the query name as it was first sent.
+ * 
+ * <p>Returns {@link #UNSTEADY} if responses depend on the client, time or randomness, or if the plugin must see every query. A plugin returns that value always or never. Must be fast.
+ */
     default long version() {
         return UNSTEADY;
     }
 
     /**
-     * The same for replies that are for certain clients only ({@link Reply#clientOnly}) and say
-     * themselves for whom: another number where a plugin leaves those as they are, whatever it does
-     * to others.
-     */
+ * Like {@link #version}, but for client-specific replies ({@link Reply#clientOnly}) that declare which clients may share them. Override it if the plugin passes those replies through unchanged but modifies others.
+ */
     default long clientVersion() {
         return version();
     }
 
-    /** Answers, or asks {@code next} and perhaps changes what that says. */
+    /**
+ * Answers the request, or calls {@code next} and optionally modifies its reply.
+ */
     default Reply serve(Request request, Handler next) {
         return next.handle(request);
     }
 
     /**
-     * Says in the request's metadata what it knows of a query, before any plugin serves it and
-     * before a view chooses the block. Is asked only where the block has {@code metadata}. Must be
-     * quick: what takes longer belongs into the value, which is worked out when somebody wants it.
-     */
+ * Adds values to the request's metadata, before views are evaluated and the chain runs. Called only if the block has the {@code metadata} directive. Must be fast; put expensive work in the lazily computed value.
+ */
     default void describe(Request request) {}
 
     /**
-     * Is told, once and before anything is served, what comes after it in the chain: for plugins
-     * that have questions of their own.
-     */
+ * Receives the rest of the chain once, before the first query. For plugins that send their own queries.
+ */
     default void follow(Handler next) {}
 
     /**
-     * Is shown each link that comes after it in the chain, before anything is served, and may put
-     * something around it.
-     *
-     * @param link whose place {@code handler} is
-     */
+ * Optionally wraps the handler of a later plugin. Called for each later plugin while the chain is built.
+ * @param link the plugin that {@code handler} invokes
+ */
     default Handler watch(Plugin link, Handler handler) {
         return handler;
     }
 
-    /** Looks at every finished exchange of the block. Must be quick. */
+    /**
+ * Receives every completed exchange of the server block. Must be fast.
+ */
     default void observe(Exchange exchange) {}
 
-    /** Whether {@link #observe} does anything. */
+    /**
+ * Returns true if {@link #observe} should be called.
+ */
     default boolean observes() {
         return false;
     }
 
     /**
-     * Whether it is also for answers that were given before, are given again, and had nothing wrong
-     * with them.
-     */
+ * Returns true if {@link #observe} should also be called for response cache hits, which are never errors.
+ */
     default boolean observesRepeats() {
         return observes();
     }
 
     /**
-     * Looks at a query of its listener that no server block took. Of several plugins with one name
-     * only one is shown it. The zone of the request is the root.
-     */
+ * Receives a query on this plugin's listener that no server block handled; its zone is the root. Called on only one instance per plugin name.
+ */
     default void observeDropped(Exchange exchange) {}
 
-    /** Whether it answers questions of the class CHAOS too. */
+    /**
+ * Returns true if the plugin also answers queries of class CHAOS.
+ */
     default boolean servesChaos() {
         return false;
     }
 
     /**
-     * Whether serving may wait for something outside of this process; then every query gets a
-     * thread of its own.
-     */
+ * Returns true if {@link #serve} may block on I/O. Queries that reach such a plugin run on a virtual thread.
+ */
     default boolean mayBlock() {
         return false;
     }
 
     /**
-     * Whether this query will be answered by this plugin without any waiting, as far as a quick
-     * look can tell: then it needs no thread of its own, whatever stands behind in the chain.
-     */
+ * Returns true if a cheap check shows that this plugin will answer the query without blocking. The query then stays on the I/O thread, even if later plugins may block.
+ */
     default boolean answersAtOnce(Request request) {
         return false;
     }

@@ -60,9 +60,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The plugins that there are, in the order of the chain, which is CoreDNS's. To add one: make its
- * folder, and put its set-up here where {@link dev.portolan.dns.corefile.Directives#ORDER} has its
- * name.
+ * The available plugins, in CoreDNS's chain order. To add one, create its package and list its setup here, at its position in {@link dev.portolan.dns.corefile.Directives#ORDER}.
  */
 public final class PluginList {
     public static final List<PluginSetup> ORDERED =
@@ -125,9 +123,11 @@ public final class PluginList {
             ORDERED.stream()
                     .collect(Collectors.toUnmodifiableMap(PluginSetup::name, Function.identity()));
 
-    /** What to do instead of a directive that is not available. */
+    /**
+ * Advice for users of unsupported directives, by directive name.
+ */
     private static final Map<String, String> INSTEAD =
-            Map.of("on", "start programs beside the daemon, by its service manager");
+            Map.of("on", "use your service manager to run commands at startup or shutdown");
 
     private PluginList() {}
 
@@ -135,7 +135,9 @@ public final class PluginList {
         return Optional.ofNullable(BY_NAME.get(name));
     }
 
-    /** What is said about a directive of CoreDNS that is not available here. */
+    /**
+ * Returns the error message for a CoreDNS directive that Portolan does not support.
+ */
     public static String refusal(String name) {
         String instead = INSTEAD.get(name);
         return "plugin/"

@@ -2,17 +2,19 @@ package dev.portolan.dns.plugin;
 
 import java.util.Optional;
 
-/** Makes a plugin of its directive. */
+/**
+ * A factory that creates a plugin from its Corefile directive.
+ */
 public interface PluginSetup {
-    /** The name of the directive. */
+    /**
+ * Returns the name of the directive.
+ */
     String name();
 
     /**
-     * Reads the directive's words and makes the plugin that they ask for.
-     *
-     * @return the plugin, or nothing where the directive only changes how its block is served
-     * @throws dev.portolan.dns.corefile.CorefileException with everything that is wrong with the
-     *     directive; a message need not name the plugin
-     */
+ * Parses the directive and creates the plugin.
+ * @return the plugin, or empty if the directive only configures the server
+ * @throws dev.portolan.dns.corefile.CorefileException if the directive is invalid; the caller adds the plugin name to each message
+ */
     Optional<Plugin> setUp(SetupInput input);
 }

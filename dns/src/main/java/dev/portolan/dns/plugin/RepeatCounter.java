@@ -1,10 +1,11 @@
 package dev.portolan.dns.plugin;
 
-/** A plugin with counts of its own of what it serves. */
+/**
+ * A plugin whose metrics must include the queries that the listener's response cache answers.
+ */
 public interface RepeatCounter {
     /**
-     * An answer that is for certain clients only was given again without {@link Plugin#serve}: its
-     * counts are to say what they would have said. Must be quick.
-     */
+ * Updates the metrics as {@link Plugin#serve} would have, after a cache hit on a client-specific response. Must be fast.
+ */
     void repeated(Request request);
 }

@@ -5,7 +5,9 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 
-/** Something that is done now and then, on a virtual thread, until it is closed. */
+/**
+ * A background task that runs at a fixed delay on a virtual thread until it is closed.
+ */
 public final class Repeated implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Repeated.class);
 
@@ -16,9 +18,10 @@ public final class Repeated implements AutoCloseable {
     }
 
     /**
-     * @param pause before the first time and between two; zero for never
-     * @param action is done again when it has failed
-     */
+ * Starts a task.
+ * @param pause the delay before each run; zero disables the task
+ * @param action the work; an exception is logged and does not stop later runs
+ */
     public static Repeated every(Duration pause, String name, Runnable action) {
         return new Repeated(
                 Thread.ofVirtual()

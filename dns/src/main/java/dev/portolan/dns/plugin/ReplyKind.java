@@ -6,21 +6,37 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResourceRecord;
 import dev.portolan.dns.wire.ResponseCode;
 
-/** What a reply amounts to, as CoreDNS sorts them. */
+/**
+ * CoreDNS's classification of responses.
+ */
 public enum ReplyKind {
-    /** An answer, or nothing at all without an error. */
+    /**
+ * NOERROR with answers, or without SOA and NS records.
+ */
     POSITIVE,
-    /** The name exists and has other types. */
+    /**
+ * NODATA: the name exists but has no records of the requested type.
+ */
     NO_DATA,
-    /** The name does not exist. */
+    /**
+ * NXDOMAIN without answer records.
+ */
     NAME_ERROR,
-    /** Other name servers know. */
+    /**
+ * A referral to other name servers.
+ */
     DELEGATION,
-    /** The server failed or does not know how. */
+    /**
+ * SERVFAIL or NOTIMP.
+ */
     SERVER_ERROR,
-    /** Any other code. */
+    /**
+ * Any other error.
+ */
     OTHER_ERROR,
-    /** Not about one name: a transfer or a notification. */
+    /**
+ * A response to a zone transfer or a NOTIFY.
+ */
     META;
 
     private static final int OPCODE_QUERY = 0;

@@ -9,34 +9,36 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * A query on its way through a server block.
- *
- * @param arrival how it came
- * @param zone of the server block that it was routed to
- * @param metadata what plugins have found out about it
- * @param depth how many queries it is asked on behalf of, one of the other
- * @param whole the server with all its blocks, for what a query leads to
+ * A DNS query and its context, as passed along the plugin chain.
+ * @param arrival the client and the transport
+ * @param zone the zone of the matching server block
+ * @param metadata the values that plugins have attached
+ * @param depth the nesting depth of internal lookups; 0 for a client's query
+ * @param whole resolves internal lookups through all server blocks of the listener
  */
 public record Request(
         Query query, Arrival arrival, DomainName zone, Metadata metadata, int depth, Whole whole) {
-    /** An alias that leads further than this leads nowhere. */
+    /**
+ * The limit on nested internal lookups, which ends CNAME loops.
+ */
     private static final int DEEPEST = 10;
 
     /**
-     * How a query came.
-     *
-     * @param client where from
-     * @param local the address that it was sent to, as far as that is known
-     * @param server the listener, as CoreDNS labels it: {@code dns://:53}
-     * @param headers of the HTTP request that it came in
-     */
+ * The addresses and transport of a query.
+ * @param client the source address
+ * @param local the destination address, as far as it is known
+ * @param server the listener label in CoreDNS's format: {@code dns://:53}
+ * @param headers the HTTP request headers, if any
+ */
     public record Arrival(
             InetSocketAddress client,
             InetSocketAddress local,
             Transport transport,
             String server,
             Headers headers) {
-        /** Not over HTTP. */
+        /**
+ * Creates an instance for a transport other than HTTP.
+ */
         public Arrival(
                 InetSocketAddress client,
                 InetSocketAddress local,
@@ -46,7 +48,9 @@ public record Request(
         }
     }
 
-    /** Headers of HTTP, by names in any case. */
+    /**
+ * A case-insensitive view of HTTP request headers.
+ */
     @FunctionalInterface
     public interface Headers {
         Headers NONE = name -> Optional.empty();
@@ -54,12 +58,13 @@ public record Request(
         Optional<String> first(String name);
     }
 
-    /** All server blocks of a listener. */
+    /**
+ * A resolver that routes a plugin's own queries through all server blocks of the listener.
+ */
     @FunctionalInterface
     public interface Whole {
         Reply answer(Query query, Arrival arrival, int depth);
 
-        /** A server that has nothing. */
         Whole NOTHING =
                 (query, arrival, depth) -> Reply.failure(ResponseCode.REFUSED, "", "no server");
     }
@@ -72,26 +77,28 @@ public record Request(
         return arrival.transport();
     }
 
-    /** The listener, as CoreDNS labels it. */
+    /**
+ * Returns the listener label, such as {@code dns://:53}.
+ */
     public String server() {
         return arrival.server();
     }
 
-    /** The same request as another client would have sent it. */
+    /**
+ * Returns a copy with another client address, and without metadata or HTTP headers.
+ */
     public Request from(InetSocketAddress other) {
         var from = new Arrival(other, arrival.local(), arrival.transport(), arrival.server());
         return new Request(query, from, zone, new Metadata(), depth, whole);
     }
 
-    /** The same request with another question. */
     public Request withQuery(Query other) {
         return new Request(other, arrival, zone, metadata, depth, whole);
     }
 
     /**
-     * The same for a thread that goes on when this request has been answered: as if it had come
-     * over TCP, so that nothing is cut for the sake of a client that no longer waits.
-     */
+ * Returns a copy for a thread that outlives this request. The copy uses TCP, so that the original client's UDP limit does not truncate the response.
+ */
     public Request inBackground() {
         var overTcp =
                 new Arrival(arrival.client(), arrival.local(), Transport.TCP, arrival.server());
@@ -99,13 +106,12 @@ public record Request(
     }
 
     /**
-     * Asks the whole server for something that the answer needs, such as what an alias leads to: as
-     * if the client had asked it.
-     */
+ * Resolves another name, such as a CNAME target, through the whole server as if the client had queried it.
+ */
     public Reply ask(DomainName name, int type) {
         metadata.leadOn();
         return depth >= DEEPEST
-                ? Reply.failure(ResponseCode.SERVFAIL, "", "led on more than " + DEEPEST + " times")
+                ? Reply.failure(ResponseCode.SERVFAIL, "", "more than " + DEEPEST + " nested lookups")
                 : whole.answer(query.about(name, type), arrival, depth + 1);
     }
 }

@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Counts requests by the labels that CoreDNS gives to them: {@code server} and {@code view}, and
- * {@code zone} where one matters.
+ * A request counter with CoreDNS's labels: {@code server}, {@code view} and optionally {@code zone}.
  */
 public final class RequestCounter {
     private record Zoned(String server, DomainName zone) {}
@@ -23,9 +22,10 @@ public final class RequestCounter {
     private final Map<Zoned, Counter> byZone = new ConcurrentHashMap<>();
 
     /**
-     * @param view of the server block, by name
-     * @param name without {@code _total}
-     */
+ * Creates a counter.
+ * @param view the name of the server block's view
+ * @param name the metric name without {@code _total}
+ */
     public RequestCounter(MeterRegistry registry, String view, String name, String description) {
         this.registry = registry;
         this.view = view;
@@ -39,8 +39,9 @@ public final class RequestCounter {
     }
 
     /**
-     * @param zone of the rule that the request fell under
-     */
+ * Counts a request with a {@code zone} label.
+ * @param zone the zone of the matching rule
+ */
     public void increment(Request request, DomainName zone) {
         byZone.computeIfAbsent(
                         new Zoned(request.server(), zone),

@@ -5,9 +5,13 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
-/** Timers with the buckets that CoreDNS's histograms of requests have: dashboards count on them. */
+/**
+ * A factory for timers with CoreDNS's request histogram buckets, which existing dashboards rely on.
+ */
 public final class RequestTimer {
-    /** From 0.25 ms to 8 s, each twice the one before. */
+    /**
+ * Bucket bounds that double from 0.25 ms to about 8 s.
+ */
     private static final Duration[] BUCKETS =
             IntStream.range(0, 16)
                     .mapToObj(i -> Duration.ofNanos(250_000L << i))
@@ -16,8 +20,9 @@ public final class RequestTimer {
     private RequestTimer() {}
 
     /**
-     * @param name without {@code _seconds}
-     */
+ * Returns a timer builder.
+ * @param name the metric name without {@code _seconds}
+ */
     public static Timer.Builder builder(String name) {
         return Timer.builder(name).serviceLevelObjectives(BUCKETS);
     }

@@ -19,8 +19,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Collects, while plugins are set up, what they want of the server beside their place in the chain.
- * For one thread.
+ * The server configuration that plugins contribute during setup: listener options, HTTP endpoints, readiness checks and background tasks. There is one instance per loaded Corefile.
+ * 
+ * <p>Setup runs on one thread, block by block. The {@code take} methods return a setting of the current block and reset it for the next.
  */
 public final class ServerParts {
     private Optional<List<String>> bindAddresses = Optional.empty();
@@ -43,7 +44,9 @@ public final class ServerParts {
     private Duration lameduck = Duration.ZERO;
     private volatile boolean stopping;
 
-    /** What a page answers. */
+    /**
+ * The response of an HTTP endpoint.
+ */
     public record PageContent(int status, String contentType, String body) {
         public static PageContent text(int status, String body) {
             return new PageContent(status, "text/plain; charset=utf-8", body);
@@ -51,86 +54,108 @@ public final class ServerParts {
     }
 
     /**
-     * A page over HTTP.
-     *
-     * @param address to listen on, a port of 0 for any free one
-     */
+ * A plugin's HTTP endpoint, such as {@code /health}.
+ * @param address the listen address; port 0 picks a free port
+ */
     public record Page(
             String plugin, InetSocketAddress address, String path, Supplier<PageContent> content) {}
 
     /**
-     * A server block at one of its keys.
-     *
-     * @param server the label of the listener
-     * @param view its name; empty where the block takes every query
-     * @param plugins the links of its chain, by name
-     */
+ * A server block for one zone on one listener.
+ * @param server the listener label
+ * @param view the view name; empty if the block has no view
+ * @param plugins the names of the plugins in the chain
+ */
     public record ServedBlock(String server, DomainName zone, String view, List<String> plugins) {
         public ServedBlock {
             plugins = List.copyOf(plugins);
         }
     }
 
-    /** How often the Corefile is looked at, and by how much that may vary. */
+    /**
+ * The polling interval for the Corefile, and its maximum random deviation.
+ */
     public record Reload(Duration interval, Duration jitter) {}
 
-    /** Restricts the current block to these addresses; without any it is served nowhere. */
+    /**
+ * Restricts the current block to these addresses. With an empty list, the block is not served.
+ */
     public void bind(List<String> addresses) {
         bindAddresses = Optional.of(List.copyOf(addresses));
     }
 
-    /** What the current block is bound to; empty for all addresses. */
+    /**
+ * Returns the bind addresses of the current block, or an empty list if it is unrestricted.
+ */
     public List<String> bindAddresses() {
         return bindAddresses.orElse(List.of());
     }
 
-    /** What the current block is bound to, if it is, and forgets it for the next block. */
+    /**
+ * Returns and resets the bind addresses of the current block.
+ */
     public Optional<List<String>> takeBindAddresses() {
         Optional<List<String>> taken = bindAddresses;
         bindAddresses = Optional.empty();
         return taken;
     }
 
-    /** Begins a block whose {@code view} has this name; empty where it has none. */
+    /**
+ * Sets the view name of the current block; empty if it has no view.
+ */
     public void viewName(String name) {
         viewName = name;
     }
 
-    /** The name of the current block's view, which its metrics have for a label. */
+    /**
+ * Returns the view name of the current block, for the {@code view} metric label.
+ */
     public String viewName() {
         return viewName;
     }
 
-    /** Has the current block answer only what this wants; other blocks of its zone get the rest. */
+    /**
+ * Restricts the current block to matching requests. Other blocks for the zone get the rest.
+ */
     public void view(Predicate<Request> wanted) {
         view = Optional.of(wanted);
     }
 
-    /** What the current block wants, and forgets it for the next block. */
+    /**
+ * Returns and resets the view filter of the current block.
+ */
     public Optional<Predicate<Request>> takeView() {
         Optional<Predicate<Request>> taken = view;
         view = Optional.empty();
         return taken;
     }
 
-    /** Has all plugins of the current block say what they know of queries within these zones. */
+    /**
+ * Makes the plugins of the current block add metadata to queries in these zones.
+ */
     public void describe(List<DomainName> zones) {
         described = List.copyOf(zones);
     }
 
-    /** The zones whose queries are described in the current block; forgets them for the next. */
+    /**
+ * Returns and resets the metadata zones of the current block.
+ */
     public List<DomainName> takeDescribed() {
         List<DomainName> taken = described;
         described = List.of();
         return taken;
     }
 
-    /** Changes how the addresses of the current block are served. */
+    /**
+ * Adds a change to the listener options of the current block's addresses.
+ */
     public void listen(UnaryOperator<Listening> change) {
         listening.add(change);
     }
 
-    /** How the current block wants its addresses served, and forgets it for the next block. */
+    /**
+ * Returns the current block's listener option changes as one function, and resets them.
+ */
     public UnaryOperator<Listening> takeListening() {
         List<UnaryOperator<Listening>> taken = List.copyOf(listening);
         listening.clear();
@@ -143,29 +168,36 @@ public final class ServerParts {
         };
     }
 
-    /** Changes what holds for the current block as a whole. */
+    /**
+ * Changes the options of the current block.
+ */
     public void terms(UnaryOperator<BlockTerms> change) {
         terms = change.apply(terms);
     }
 
-    /** What holds for the current block, and forgets it for the next block. */
+    /**
+ * Returns and resets the options of the current block.
+ */
     public BlockTerms takeTerms() {
         BlockTerms taken = terms;
         terms = BlockTerms.DEFAULT;
         return taken;
     }
 
-    /** Notes where a block is served. */
     public void served(ServedBlock block) {
         served.add(block);
     }
 
-    /** Every block at each of its keys; complete when tasks are started. */
+    /**
+ * Returns an entry per block, zone and listener. The list is complete by the time tasks start.
+ */
     public List<ServedBlock> served() {
         return List.copyOf(served);
     }
 
-    /** The zones that are served at an address, as it is labelled in {@link #served}. */
+    /**
+ * Returns the zones of the listener with the given label.
+ */
     public Set<String> zones(String address) {
         return served.stream()
                 .filter(block -> block.server().equals(address))
@@ -173,7 +205,9 @@ public final class ServerParts {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Where relative file names of the current block begin. */
+    /**
+ * Sets the base directory for relative paths in the current block.
+ */
     public void root(Path folder) {
         root = folder;
     }
@@ -182,49 +216,54 @@ public final class ServerParts {
         return root;
     }
 
-    /** Who has zones tells here of new versions; who has secondaries listens. */
+    /**
+ * Returns the notifier through which zone plugins announce new versions to the {@code transfer} plugin.
+ */
     public ZoneChanges zoneChanges() {
         return zoneChanges;
     }
 
-    /** Has other plugins of the current block use this. */
+    /**
+ * Makes an object available to the other plugins of the current block.
+ */
     public <T> void offer(Class<T> type, T offer) {
         offers.put(type, offer);
     }
 
     /**
-     * What another plugin of the current block offers. To be asked when queries come: the plugins
-     * of a block are set up one after the other.
-     */
+ * Returns a supplier of an object that another plugin of the current block shares. Call the supplier at query time, because that plugin may be set up later.
+ */
     public <T> Supplier<Optional<T>> offered(Class<T> type) {
         Map<Class<?>, Object> ofBlock = offers;
         return () -> Optional.ofNullable(ofBlock.get(type)).map(type::cast);
     }
 
-    /** The next block begins without the offers of the one before. */
+    /**
+ * Starts an empty set of shared objects for the next block.
+ */
     public void forgetOffers() {
         offers = new HashMap<>();
     }
 
     /**
-     * One page for each plugin and address in the process; a second one changes nothing.
-     *
-     * @return whether it is the first
-     */
+ * Registers an HTTP endpoint, unless the plugin already has one at that address.
+ * @return true if it was added
+ */
     public boolean page(Page page) {
         return pages.putIfAbsent(page.plugin() + " " + page.address(), page) == null;
     }
 
-    /** Makes the process ready only when {@code ready} says so. */
+    /**
+ * Adds a readiness check. The server is ready only while all checks pass.
+ */
     public void readyWhen(String plugin, BooleanSupplier ready) {
         readiness.merge(
                 plugin, ready, (one, other) -> () -> one.getAsBoolean() && other.getAsBoolean());
     }
 
     /**
-     * Something to be done once, before the first query comes: not where a Corefile is only
-     * checked.
-     */
+ * Registers an action to run once before the first query. Validating a Corefile does not run it.
+ */
     public void beforeServing(Runnable preparation) {
         preparation(() -> {
             preparation.run();
@@ -232,20 +271,23 @@ public final class ServerParts {
         });
     }
 
-    /** Something that runs from the start of the server until it is closed. */
+    /**
+ * Registers a background task that runs while this Corefile is active.
+ */
     public void task(Supplier<AutoCloseable> start) {
         tasks.add(start);
     }
 
     /**
-     * As {@link #task}, but started before the first query is answered by this Corefile. The start
-     * may wait, for a bounded time.
-     */
+ * Like {@link #task}, but starts the task before this Corefile serves its first query. Starting may block for a bounded time.
+ */
     public void preparation(Supplier<AutoCloseable> start) {
         preparations.add(start);
     }
 
-    /** How long the server goes on answering after it has been told to stop. */
+    /**
+ * Sets the time for which the server keeps answering after shutdown begins.
+ */
     public void lameduck(Duration duration) {
         lameduck = duration;
     }
@@ -254,17 +296,23 @@ public final class ServerParts {
         return lameduck;
     }
 
-    /** From now on the server only answers what still comes in. */
+    /**
+ * Marks the start of shutdown and of the lameduck period.
+ */
     public void stop() {
         stopping = true;
     }
 
-    /** Whether the server has been told to stop. */
+    /**
+ * Returns true once shutdown has begun.
+ */
     public boolean isStopping() {
         return stopping;
     }
 
-    /** Says which Corefile this is of, by {@link dev.portolan.dns.corefile.Corefile#digest}. */
+    /**
+ * Sets the source of the {@link dev.portolan.dns.corefile.Corefile#digest} that identifies this configuration.
+ */
     public void version(Supplier<String> digest) {
         version = digest;
     }
@@ -273,7 +321,9 @@ public final class ServerParts {
         return version.get();
     }
 
-    /** The Corefile has names of the federation: its catalogue has to be followed. */
+    /**
+ * Records that the Corefile serves federation records and so needs a current service catalog.
+ */
     public void federated() {
         federated = true;
     }
@@ -290,7 +340,9 @@ public final class ServerParts {
         return List.copyOf(pages.values());
     }
 
-    /** The plugins that are not ready now. */
+    /**
+ * Returns the names of the plugins that are not ready.
+ */
     public List<String> unready() {
         return readiness.entrySet().stream()
                 .filter(entry -> !entry.getValue().getAsBoolean())

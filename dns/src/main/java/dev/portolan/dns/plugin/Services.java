@@ -10,10 +10,9 @@ import java.time.InstantSource;
 import java.util.random.RandomGenerator;
 
 /**
- * What plugins may use.
- *
- * @param outside where a client is that is inside no member's networks
- * @param kubernetes where the objects of clusters come from
+ * The process-wide dependencies that are available to plugins.
+ * @param outside the location assumed for clients outside the networks of all member clusters
+ * @param kubernetes the source of objects for the {@code kubernetes} plugin
  */
 public record Services(
         CatalogSource catalog,
@@ -22,7 +21,9 @@ public record Services(
         InstantSource clock,
         RandomGenerator random,
         KubernetesSource kubernetes) {
-    /** Without a way to any cluster. */
+    /**
+ * Creates an instance without access to a Kubernetes cluster.
+ */
     public Services(
             CatalogSource catalog,
             ClientLocation outside,

@@ -13,12 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a plugin is set up from.
- *
- * @param directives each time that the plugin's directive stands in the block; never empty
+ * The input of {@link PluginSetup#setUp} for one server block.
+ * @param directives all occurrences of the plugin's directive in the block; never empty
  * @param blockZones the zones of the block
- * @param services what plugins may use
- * @param parts where a plugin puts what is more than a link of the chain
+ * @param services the process-wide dependencies
+ * @param parts receives the plugin's tasks, endpoints and server settings
  */
 public record SetupInput(
         List<Directive> directives,
@@ -30,7 +29,10 @@ public record SetupInput(
         blockZones = List.copyOf(blockZones);
     }
 
-    /** The only directive. */
+    /**
+ * Returns the directive.
+ * @throws CorefileException if it occurs more than once in the block
+ */
     public Directive only() {
         if (directives.size() > 1) {
             throw directives.get(1).problem("this plugin can only be used once per Server Block");
@@ -38,7 +40,9 @@ public record SetupInput(
         return directives.getFirst();
     }
 
-    /** For directives that take nothing: refuses arguments and blocks. */
+    /**
+ * Rejects the directive if it has arguments or a block.
+ */
     public void bare() {
         for (Directive directive : directives) {
             if (!directive.args().isEmpty() || !directive.block().isEmpty()) {
@@ -47,22 +51,30 @@ public record SetupInput(
         }
     }
 
-    /** Whose rules the answers of the block follow. */
+    /**
+ * Returns the rules for this block: those of the RFCs with {@code strict}, otherwise those of CoreDNS.
+ */
     public Rules rules() {
         return parts.offered(Rules.class).get().orElse(Rules.COREDNS);
     }
 
-    /** A file that the Corefile names, from the block's {@code root} on. */
+    /**
+ * Resolves a file name against the block's {@code root} directory.
+ */
     public Path path(String name) {
         return parts.root().resolve(name);
     }
 
-    /** The zones that arguments name, as after {@code fallthrough}; all where there are none. */
+    /**
+ * Parses zone arguments, such as those of {@code fallthrough}. Defaults to the root zone.
+ */
     public List<DomainName> zonesOrAll(List<Token> args) {
         return args.isEmpty() ? List.of(DomainName.ROOT) : zonesOrBlock(args);
     }
 
-    /** The zones that arguments name, or those of the block where there are none. */
+    /**
+ * Parses zone arguments. Defaults to the zones of the block.
+ */
     public List<DomainName> zonesOrBlock(List<Token> args) {
         if (args.isEmpty()) {
             return blockZones;

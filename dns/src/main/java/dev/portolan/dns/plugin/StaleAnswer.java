@@ -6,9 +6,7 @@ import dev.portolan.dns.wire.Reply;
 import dev.portolan.dns.wire.ResponseCode;
 
 /**
- * Says of an answer that it may be out of date, while nobody can tell whether the state that it
- * comes from is the newest: by an Extended DNS Error (RFC 8914 §4.4, §4.20), and by a TTL of at
- * most 30 seconds (RFC 8767 §4).
+ * The marking of responses from a service catalog that no quorum has confirmed. Such responses get an Extended DNS Error (RFC 8914 §4.4, §4.20) and TTLs of at most 30 seconds (RFC 8767 §4).
  */
 public final class StaleAnswer {
     private static final int STALE_ANSWER = 3;
@@ -17,7 +15,9 @@ public final class StaleAnswer {
 
     private StaleAnswer() {}
 
-    /** The same reply while the catalogue is known to be the newest. */
+    /**
+ * Returns the reply, marked as stale if the catalog is.
+ */
     public static Reply marked(Reply reply, CatalogSource catalog) {
         return catalog.isStale()
                 ? marked(
@@ -29,10 +29,9 @@ public final class StaleAnswer {
     }
 
     /**
-     * The reply from a catalogue that may not be the newest.
-     *
-     * @param revision the catalogue's
-     */
+ * Returns the reply marked as stale.
+ * @param revision the catalog revision, for the error text
+ */
     public static Reply marked(Reply reply, String revision) {
         return reply.forThisClientOnly()
                 .withTtlAtMost(LONGEST_TTL)

@@ -1,6 +1,8 @@
 package dev.portolan.dns.plugin;
 
-/** What carries a query. */
+/**
+ * The transport protocol of a query. TLS, HTTPS and gRPC count as TCP.
+ */
 public enum Transport {
     UDP("udp"),
     TCP("tcp");
@@ -11,7 +13,9 @@ public enum Transport {
         this.label = label;
     }
 
-    /** As metrics and logs have it. */
+    /**
+ * Returns the name used in metrics and logs.
+ */
     public String label() {
         return label;
     }

@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What a text file says, read again when it has changed. A file that is missing or makes no sense
- * changes nothing: somebody may be about to write it. Any thread may ask; one reads.
+ * The parsed content of a text file, reloaded when the file changes. If the file is missing or invalid, the last value stays, because a write may be in progress. One thread reloads; any thread may read the value.
  */
 public final class WatchedFile<T> {
     private static final Logger log = LoggerFactory.getLogger(WatchedFile.class);
@@ -28,10 +27,11 @@ public final class WatchedFile<T> {
     private volatile long length = -1;
 
     /**
-     * @param interval at which it is looked at; zero for once
-     * @param parser of its lines; throws IllegalArgumentException where they make no sense
-     * @param value until the file has been read
-     */
+ * Creates an instance without reading the file.
+ * @param interval the polling interval; zero to read only once
+ * @param parser parses the lines, and throws IllegalArgumentException if they are invalid
+ * @param value the value until the first successful read
+ */
     public WatchedFile(Path path, Duration interval, Function<List<String>, T> parser, T value) {
         this.path = path;
         this.interval = interval;
@@ -47,12 +47,16 @@ public final class WatchedFile<T> {
         return value;
     }
 
-    /** When the file that is in force was written. */
+    /**
+ * Returns the modification time of the loaded version.
+ */
     public FileTime modified() {
         return modified;
     }
 
-    /** Reads the file, and looks at it now and again until closed. */
+    /**
+ * Reads the file, and polls it until the returned handle is closed.
+ */
     public AutoCloseable start() {
         read();
         Thread thread = Thread.ofVirtual().name("dns-file").start(this::keepReading);
@@ -70,7 +74,9 @@ public final class WatchedFile<T> {
         }
     }
 
-    /** Reads the file if it has changed. */
+    /**
+ * Reads the file if its size or modification time has changed.
+ */
     public void read() {
         try {
             if (!Files.isRegularFile(path)) {

@@ -12,11 +12,15 @@ import dev.portolan.dns.corefile.Token;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** Reads the words that directives have in common. Every refusal names the word's place. */
+/**
+ * Parsers for common types of directive arguments. Each throws a {@link CorefileException} with the file and line of an invalid token.
+ */
 public final class Words {
     private static final int LONGEST_PATTERN = 10_000;
 
-    /** Stands where a file has bytes that are no character. */
+    /**
+ * The character that decoders substitute for invalid UTF-8.
+ */
     private static final char UNREADABLE = '\ufffd';
 
     private Words() {}
@@ -29,7 +33,9 @@ public final class Words {
         }
     }
 
-    /** One of the words of a line, a duration of more than nothing. */
+    /**
+ * Parses an argument of {@code line} as a duration greater than zero.
+ */
     public static Duration positive(Directive line, Token word) {
         Duration duration = duration(word);
         if (!duration.isPositive()) {
@@ -38,7 +44,9 @@ public final class Words {
         return duration;
     }
 
-    /** A whole number from {@code min} to {@code max}. */
+    /**
+ * Parses an integer from {@code min} to {@code max}, inclusive.
+ */
     public static int number(Token word, int min, int max) {
         try {
             int number = Integer.parseInt(word.text());
@@ -48,10 +56,12 @@ public final class Words {
         } catch (NumberFormatException e) {
             throw problem(word, "\"" + word.text() + "\" is not a whole number");
         }
-        throw problem(word, word.text() + " is not from " + min + " to " + max);
+        throw problem(word, word.text() + " must be between " + min + " and " + max);
     }
 
-    /** A network such as {@code 10.0.0.0/8}; a lone address is a network of one. */
+    /**
+ * Parses a network such as {@code 10.0.0.0/8}. An address without a prefix length is a single host.
+ */
     public static Cidr network(Token word) {
         String text = word.text();
         int slash = text.indexOf('/');
@@ -66,9 +76,8 @@ public final class Words {
     }
 
     /**
-     * An address to listen on: {@code :8080} for all addresses, {@code localhost:9153}, {@code
-     * 127.0.0.1:0}.
-     */
+ * Parses a listen address, such as {@code :8080} (all interfaces), {@code localhost:9153} or {@code 127.0.0.1:0}.
+ */
     public static InetSocketAddress listen(Token word) {
         String text = word.text();
         int colon = text.lastIndexOf(':');
@@ -92,15 +101,17 @@ public final class Words {
                 "\"" + text + "\" is not an address to listen on such as :8080 or 127.0.0.1:8080");
     }
 
-    /** A regular expression in RE2's syntax, which every name is held against in linear time. */
+    /**
+ * Compiles an RE2 regular expression, which matches in linear time.
+ */
     public static Pattern pattern(Token word) {
         String text = word.text();
         if (text.length() > LONGEST_PATTERN) {
             throw problem(
-                    word, "a regular expression of more than " + LONGEST_PATTERN + " characters");
+                    word, "the regular expression is longer than " + LONGEST_PATTERN + " characters");
         }
         if (text.indexOf(UNREADABLE) >= 0) {
-            throw problem(word, "\"" + text + "\" is not written in UTF-8");
+            throw problem(word, "\"" + text + "\" is not valid UTF-8");
         }
         try {
             return Pattern.compile(text);

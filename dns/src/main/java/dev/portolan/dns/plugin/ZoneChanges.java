@@ -7,34 +7,42 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Hands on that a zone has a new version. Safe for use by many threads. */
+/**
+ * A publisher that announces new zone versions to subscribers. Thread-safe.
+ */
 public final class ZoneChanges {
     private final List<Consumer<DomainName>> followers = new CopyOnWriteArrayList<>();
     private final AtomicLong count = new AtomicLong();
 
-    /** For some of the zones: their changes are counted apart, and handed on with all others. */
+    /**
+ * Returns a notifier for a subset of the zones. The child has its own count and forwards its changes to this notifier.
+ */
     public ZoneChanges part() {
         var part = new ZoneChanges();
         part.followers.add(this::changed);
         return part;
     }
 
-    /** How many changes there have been; each is counted when it is in force. */
+    /**
+ * Returns the number of changes. A change is counted after it takes effect.
+ */
     public long count() {
         return count.get();
     }
 
     /**
-     * @param follower is called with the zone's name, on the thread that has loaded it: must be
-     *     quick
-     * @return ends it
-     */
+ * Adds a subscriber.
+ * @param follower receives the zone name on the thread that loaded the zone; must be fast
+ * @return a handle that unsubscribes
+ */
     public AutoCloseable follow(Consumer<DomainName> follower) {
         followers.add(follower);
         return () -> followers.remove(follower);
     }
 
-    /** A zone has been loaded for the first time or in a new version. */
+    /**
+ * Announces that a zone was loaded or updated.
+ */
     public void changed(DomainName zone) {
         count.incrementAndGet();
         followers.forEach(follower -> follower.accept(zone));

@@ -1,7 +1,5 @@
 /**
- * The chain of plugins that a query passes through. A plugin is one folder below this package: what
- * it does, how it is set up from its directive, and a README in the form of a manual page. {@link
- * dev.portolan.dns.plugin.PluginList} puts them in order.
+ * The plugin API and the utilities that plugins share. Each plugin has a subpackage with its implementation, its setup and a manual page. {@link dev.portolan.dns.plugin.PluginList} lists all plugins in chain order.
  */
 @NullMarked
 package dev.portolan.dns.plugin;

@@ -4,17 +4,22 @@ import java.util.Collection;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** What a name server says when it begins: a line for each zone, as CoreDNS does. Pure. */
+/**
+ * A formatter for the startup message, which has one line per zone, as in CoreDNS.
+ */
 final class Banner {
-    /** RFC 1035 §2.3.1, and digits first, as RFC 1123 allows; with the last dot. */
+    /**
+ * A name with a trailing dot in the syntax of RFC 1035 §2.3.1. Labels may start with a digit (RFC 1123).
+ */
     private static final Pattern PREFERRED =
             Pattern.compile("\\.|(?:[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?\\.)+");
 
     private Banner() {}
 
     /**
-     * @param at with the port that is really open
-     */
+ * Returns the lines for one listener.
+ * @param at the address, with the port that is actually bound
+ */
     static String of(ListenAddress at, Collection<String> zones) {
         StringBuilder text = new StringBuilder();
         String prefix = at.scheme() == ListenAddress.Scheme.DNS ? "" : at.scheme().prefix();

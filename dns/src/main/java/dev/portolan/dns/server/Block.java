@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** One server block at work: its plugins, chained. Shared by all of its keys and listeners. */
+/**
+ * The chained plugins of one server block. Shared by all zones and listeners of the block, and thread-safe.
+ */
 final class Block {
     private static final Logger log = LoggerFactory.getLogger(Block.class);
 
@@ -37,9 +39,10 @@ final class Block {
     private final List<RepeatCounter> repeatCounters;
 
     /**
-     * @param plugins in the order of the chain
-     * @param described the zones whose queries get metadata
-     */
+ * Links the plugins.
+ * @param plugins the plugins in chain order
+ * @param described the zones whose queries get metadata
+ */
     Block(List<Plugin> plugins, List<DomainName> described, BlockTerms terms) {
         Handler handler = plugins.isEmpty() ? Block::refuse : nobodyAfter(plugins.getLast());
         for (int i = plugins.size() - 1; i >= 0; i--) {
@@ -67,7 +70,9 @@ final class Block {
         this.servesChaos = plugins.stream().anyMatch(Plugin::servesChaos);
     }
 
-    /** As {@link Plugin#version}, for all of them together. */
+    /**
+ * Returns the sum of all {@link Plugin#version}s, or {@link Plugin#UNSTEADY} if responses must not be cached.
+ */
     long version() {
         if (!isSteady || !terms.open().getAsBoolean()) {
             return Plugin.UNSTEADY;
@@ -79,7 +84,9 @@ final class Block {
         return version;
     }
 
-    /** As {@link Plugin#clientVersion}, for all of them together. */
+    /**
+ * Returns the sum of all {@link Plugin#clientVersion}s, or {@link Plugin#UNSTEADY} if client-specific responses must not be cached.
+ */
     long clientVersion() {
         if (!isSteadyForClients || !terms.open().getAsBoolean()) {
             return Plugin.UNSTEADY;
@@ -95,7 +102,9 @@ final class Block {
         return plugins.stream().mapToLong(version).noneMatch(one -> one == Plugin.UNSTEADY);
     }
 
-    /** Whether anybody wants to know of answers that are given again. */
+    /**
+ * Returns true if any plugin observes or counts response cache hits.
+ */
     boolean tellsOfRepeats() {
         return observesRepeats() || !repeatCounters.isEmpty();
     }
@@ -110,14 +119,18 @@ final class Block {
         }
     }
 
-    /** Tells those that count what they serve of a request that was answered without them. */
+    /**
+ * Updates the plugins' metrics for a request that the response cache answered.
+ */
     void countRepeat(Request request) {
         for (RepeatCounter counter : repeatCounters) {
             counter.repeated(request);
         }
     }
 
-    /** Collects what the plugins know of a query. */
+    /**
+ * Lets each plugin add metadata, if metadata is enabled for the query's zone.
+ */
     void describe(Request request) {
         for (DomainName zone : described) {
             if (request.query().name().isWithin(zone)) {
@@ -127,7 +140,9 @@ final class Block {
         }
     }
 
-    /** The request as the block takes it, and as it is replied to. */
+    /**
+ * Returns the request with its EDNS payload size capped at this block's limit.
+ */
     Request admit(Request request) {
         Optional<Query.Edns> edns = request.query().edns();
         return edns.isEmpty() || edns.get().payload() <= terms.payload()
@@ -148,10 +163,9 @@ final class Block {
     }
 
     /**
-     * Answers; a plugin that fails costs this one query a SERVFAIL.
-     *
-     * @throws MustWait on a thread that must not wait, where the answer needs that
-     */
+ * Runs the chain. An exception in a plugin is logged and results in SERVFAIL.
+ * @throws MustWait if the query would block an I/O thread
+ */
     Reply serve(Request request) {
         if (!terms.open().getAsBoolean()) {
             return refuse(request);
@@ -177,7 +191,9 @@ final class Block {
         }
     }
 
-    /** Whose rules say when a reply is cut. */
+    /**
+ * Returns the rules that decide when the TC flag is set.
+ */
     Rules rules() {
         return terms.rules();
     }
@@ -194,7 +210,9 @@ final class Block {
         return servesChaos;
     }
 
-    /** Whether this query may have to wait, as far as a quick look can tell. */
+    /**
+ * Returns true if a cheap check suggests that this query will reach a blocking plugin.
+ */
     boolean mayBlock(Request request) {
         if (!mayBlock) {
             return false;

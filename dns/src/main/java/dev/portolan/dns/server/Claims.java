@@ -9,26 +9,28 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which zone is served where, so that none is served twice: not at the same address, and not at all
- * addresses and at one of them. One thread's own.
+ * A detector for zones that a Corefile serves twice: on the same address, or on both the wildcard address and a specific one. Not thread-safe.
  */
 final class Claims {
     private final Set<Claim> claims = new HashSet<>();
 
-    /** Everything at a port for one zone, by its first address. */
+    /**
+ * The first binding of each zone, scheme and port, keyed by its wildcard form.
+ */
     private final Map<Claim, Claim> anywhere = new HashMap<>();
 
     /**
-     * A zone at an address.
-     *
-     * @param at with an empty host for all addresses
-     */
+ * A zone on a listen address.
+ * @param at the address; an empty host is the wildcard
+ */
     record Claim(DomainName zone, ListenAddress at) {
         private Claim atAnyHost() {
             return new Claim(zone, new ListenAddress(at.scheme(), "", at.port()));
         }
 
-        /** As CoreDNS prints it: {@code dns://example.org.:53 on 127.0.0.1}. */
+        /**
+ * Formats the binding like CoreDNS: {@code dns://example.org.:53 on 127.0.0.1}.
+ */
         @Override
         public String toString() {
             return at.scheme().prefix()
@@ -39,7 +41,9 @@ final class Claims {
         }
     }
 
-    /** Takes the zone where nobody else has it; else says, as CoreDNS does, who is in the way. */
+    /**
+ * Adds a binding and returns empty, or returns CoreDNS's error message if it conflicts with an earlier one.
+ */
     Optional<String> take(Claim claim) {
         Optional<String> conflict = conflict(claim);
         if (conflict.isEmpty()) {

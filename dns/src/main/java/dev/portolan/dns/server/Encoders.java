@@ -4,7 +4,9 @@ import dev.portolan.dns.wire.ReplyEncoder;
 
 import java.util.concurrent.ArrayBlockingQueue;
 
-/** Lends encoders, which hold large buffers, to threads that come and go. */
+/**
+ * A pool of encoders for short-lived threads, because each encoder holds a 64 KiB buffer. Thread-safe.
+ */
 final class Encoders {
     private static final int KEPT = 32;
 

@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One address of plain DNS: TCP, and UDP on the same port by one socket or several, among which the
- * kernel spreads clients. For one thread at a time.
+ * A listener for {@code dns://}: a TCP socket and one or more UDP sockets on the same port. The kernel distributes clients over the UDP sockets. Not thread-safe.
  */
 final class Endpoint implements Listener {
     private static final int PORT_ATTEMPTS = 20;
@@ -20,7 +19,9 @@ final class Endpoint implements Listener {
     private final List<UdpListener> udp = new ArrayList<>();
     private boolean started;
 
-    /** What its sockets have in common. */
+    /**
+ * The dependencies that the sockets of one address share.
+ */
     record Answering(Responder responder, Encoders encoders, Optional<UdpGuard> guard) {}
 
     private Endpoint(Answering answering, TcpListener tcp) {
@@ -29,11 +30,9 @@ final class Endpoint implements Listener {
     }
 
     /**
-     * Binds, without serving yet. With a port of 0 the one that TCP was given is tried for UDP, a
-     * few times over.
-     *
-     * @throws IOException saying which of the two cannot be bound
-     */
+ * Binds the sockets without serving yet. With port 0, retries a few times if the port assigned for TCP is taken for UDP.
+ * @throws IOException if TCP or UDP cannot be bound
+ */
     static Endpoint open(InetSocketAddress wanted, Answering answering, Listening how)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
@@ -72,8 +71,8 @@ final class Endpoint implements Listener {
     }
 
     /**
-     * Makes it at least so many UDP sockets; when one cannot be bound those that are there stay.
-     */
+ * Opens UDP sockets until there are enough. If one cannot be bound, the existing ones stay open.
+ */
     @Override
     public void prepare(Listening next) throws IOException {
         while (udp.size() < next.udpSockets()) {

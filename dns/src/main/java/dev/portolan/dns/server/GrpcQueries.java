@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 
-/** Answers CoreDNS's DNS over gRPC. */
+/**
+ * The request handler for CoreDNS's DNS over gRPC service.
+ */
 final class GrpcQueries implements Handler<HttpServerRequest> {
     private static final String QUERY = DnsPacket.SERVICE + "/" + DnsPacket.METHOD;
 

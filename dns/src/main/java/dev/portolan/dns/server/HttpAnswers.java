@@ -24,8 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Answers queries that came over HTTP. Called on an event loop: what is quick is answered there,
- * what may have to wait on a thread of its own.
+ * The query processing shared by DNS over HTTPS and gRPC. Answers on the calling event loop, and moves queries that may block to virtual threads.
  */
 final class HttpAnswers {
     /** The largest query, as over UDP. Every open stream may buffer one. */
@@ -43,19 +42,29 @@ final class HttpAnswers {
         this.encoders = encoders;
     }
 
-    /** What a client gets. */
+    /**
+ * The outcome of a query.
+ */
     sealed interface Answer {
-        /** A message, and what it was made from. */
+        /**
+ * An encoded response and the reply that it encodes.
+ */
         record Message(Buffer bytes, Reply reply) implements Answer {}
 
-        /** A plugin wants the client to hear nothing. */
+        /**
+ * A plugin dropped the query.
+ */
         record Silence() implements Answer {}
 
-        /** It did not ask anything. */
+        /**
+ * The request did not contain a valid DNS query.
+ */
         record Unreadable() implements Answer {}
     }
 
-    /** Never fails; succeeds on the event loop that it was called on. */
+    /**
+ * Answers a query. The future never fails, and completes on the calling event loop.
+ */
     Future<Answer> answer(byte[] query, HttpConnection connection, MultiMap headers) {
         long received = System.nanoTime();
         Optional<Responder.Prepared> readable =

@@ -8,29 +8,33 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The connections of a listener for HTTP: how many there are, and who takes too long to ask. Safe
- * for use by many threads.
+ * The open connections of an HTTP listener. Enforces the connection limit and the read and idle timeouts. Thread-safe.
  */
 final class HttpConnections {
-    /** How long a connection stays open on which nothing is asked, however many bytes come. */
+    /**
+ * The maximum time between requests. Other traffic on the connection does not reset it.
+ */
     static final Duration IDLE = Duration.ofMinutes(2);
 
     private final Map<HttpConnection, Client> open = new ConcurrentHashMap<>();
 
-    /** One that is connected. */
+    /**
+ * The request timing of one connection.
+ */
     private static final class Client {
         private long since = System.nanoTime();
         private int unfinished;
         private boolean hasAsked;
 
-        /** A request has begun to come in. */
         synchronized void begins() {
             if (unfinished++ == 0) {
                 since = System.nanoTime();
             }
         }
 
-        /** A request is whole, or will never be. */
+        /**
+ * Records that a request was fully received or aborted.
+ */
         synchronized void ends() {
             unfinished--;
             hasAsked = true;
@@ -42,18 +46,19 @@ final class HttpConnections {
             return System.nanoTime() - since > allowed.toNanos();
         }
 
-        /** How long it has been connected without asking anything; negative when it has asked. */
+        /**
+ * Returns the time spent waiting for the first request, or -1 if it has arrived.
+ */
         synchronized long silence(long now) {
             return hasAsked ? -1 : now - since;
         }
     }
 
     /**
-     * Takes in a connection. Where there are too many, one that has asked nothing yet makes room.
-     *
-     * @param most 0 for any number
-     * @return whether it may stay
-     */
+ * Registers a connection. At the limit, evicts the oldest connection that has not completed a request.
+ * @param most the limit; 0 for none
+ * @return false if the caller must close the new connection
+ */
     boolean opened(HttpConnection connection, int most) {
         boolean hasRoom = most == 0 || open.size() < most || makeRoom();
         if (hasRoom) {
@@ -66,7 +71,9 @@ final class HttpConnections {
         open.remove(connection);
     }
 
-    /** Watches a request until it is whole; to be called before its content is read. */
+    /**
+ * Times a request until it is fully received. Call this before reading the body.
+ */
     void asks(HttpServerRequest request) {
         Client client = open.get(request.connection());
         if (client != null) {
@@ -76,10 +83,9 @@ final class HttpConnections {
     }
 
     /**
-     * Closes those whose request is not there in time.
-     *
-     * @param read from the connection, or from the first byte of a later request
-     */
+ * Closes the connections that exceeded the read or idle timeout.
+ * @param read the time allowed after connecting, or after the start of a request
+ */
     void closeSlow(Duration read) {
         open.forEach((connection, client) -> {
             if (client.isTooSlow(read)) {

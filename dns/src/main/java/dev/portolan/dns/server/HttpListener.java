@@ -39,8 +39,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Serves HTTP/2 and HTTP/1.1 on one address, with an event loop of its own. It answers from the
- * time that it is open.
+ * An HTTP/1.1 and HTTP/2 listener for DNS over HTTPS or gRPC, with its own Vert.x instance. Serves requests as soon as it is open.
  */
 final class HttpListener implements Listener {
     private static final Logger log = LoggerFactory.getLogger(HttpListener.class);
@@ -51,7 +50,9 @@ final class HttpListener implements Listener {
 
     private final Vertx vertx;
 
-    /** One for each event loop, all on the same port. */
+    /**
+ * One server per event loop, all on the same port.
+ */
     private final List<HttpServer> servers = new CopyOnWriteArrayList<>();
 
     private final InetSocketAddress address;
@@ -118,7 +119,9 @@ final class HttpListener implements Listener {
                 });
     }
 
-    /** Each server has an event loop of its own; Vert.x shares connections out among them. */
+    /**
+ * Starts one server per event loop. Vert.x distributes connections among them.
+ */
     private void listen(
             InetSocketAddress wanted,
             HttpServerOptions options,
@@ -145,10 +148,11 @@ final class HttpListener implements Listener {
     }
 
     /**
-     * @param which of the limits are this listener's
-     * @param handler of requests, called on the event loop
-     * @throws IOException when the address cannot be bound
-     */
+ * Binds the address and starts to serve.
+ * @param which selects the HTTPS or the gRPC limits
+ * @param handler creates the request handler, which runs on an event loop
+ * @throws IOException if the address cannot be bound
+ */
     static HttpListener open(
             InetSocketAddress wanted,
             Listening how,
@@ -170,7 +174,7 @@ final class HttpListener implements Listener {
     public void prepare(Listening next) throws IOException {
         if (next.tls().isPresent() != tls.isPresent()) {
             throw new IOException(
-                    "TLS cannot be turned on or off while the port is open: restart for that");
+                    "TLS cannot be turned on or off while the port is open: restart the server");
         }
     }
 
@@ -194,7 +198,9 @@ final class HttpListener implements Listener {
         }
     }
 
-    /** Uses the certificate that its files have now, for the connections to come. */
+    /**
+ * Applies a changed certificate to new connections. Returns true if it changed.
+ */
     private synchronized boolean renew() {
         Optional<Credentials> now = tls.map(ServerTls::current);
         if (now.equals(credentials)) {
@@ -272,7 +278,7 @@ final class HttpListener implements Listener {
         } catch (ExecutionException e) {
             throw new IOException(String.valueOf(e.getCause()), e);
         } catch (TimeoutException e) {
-            throw new IOException("no answer within " + atMost, e);
+            throw new IOException("timed out after " + atMost, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

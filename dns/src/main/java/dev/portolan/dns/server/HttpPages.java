@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The pages of health, ready and metrics over HTTP; pages of one address share a listener. */
+/**
+ * The HTTP server for the health, readiness and metrics endpoints. Endpoints with the same address share a socket.
+ */
 final class HttpPages implements AutoCloseable {
 
     private static final int MAX_EXCHANGES = 64;
@@ -26,8 +28,9 @@ final class HttpPages implements AutoCloseable {
     private HttpPages() {}
 
     /**
-     * @throws IOException naming the address that cannot be bound
-     */
+ * Starts to serve the endpoints.
+ * @throws IOException if an address cannot be bound
+ */
     static HttpPages open(List<Page> pages) throws IOException {
         var all = new HttpPages();
         all.show(pages);
@@ -42,7 +45,9 @@ final class HttpPages implements AutoCloseable {
         return all;
     }
 
-    /** Answers with what these pages say from now on; they are at the same addresses. */
+    /**
+ * Switches to the content of these endpoints, which must have the same addresses as before.
+ */
     void show(List<Page> pages) {
         contents =
                 pages.stream().collect(Collectors.toUnmodifiableMap(HttpPages::key, Page::content));
@@ -52,7 +57,9 @@ final class HttpPages implements AutoCloseable {
         return page.plugin() + " " + page.address();
     }
 
-    /** Where the page of a plugin is, after ports of 0 have been chosen. */
+    /**
+ * Returns the bound addresses by plugin name, with port 0 resolved.
+ */
     Map<String, InetSocketAddress> bound() {
         return Map.copyOf(bound);
     }

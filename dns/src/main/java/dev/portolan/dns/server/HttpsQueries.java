@@ -19,14 +19,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * DNS over HTTPS (RFC 8484): {@code GET /dns-query?dns=...} and {@code POST /dns-query}. Refusals
- * have CoreDNS's status codes.
+ * The request handler for DNS over HTTPS (RFC 8484): {@code GET /dns-query?dns=...} and {@code POST /dns-query}. Errors use CoreDNS's status codes.
  */
 final class HttpsQueries implements Handler<HttpServerRequest> {
     private static final String PATH = "/dns-query";
     private static final String MESSAGE = "application/dns-message";
 
-    /** For how long a reply without records may be kept, in seconds. */
+    /**
+ * The HTTP cache lifetime of a response without records.
+ */
     private static final long WITHOUT_RECORDS = 5;
 
     private final HttpAnswers answers;
@@ -35,8 +36,9 @@ final class HttpsQueries implements Handler<HttpServerRequest> {
     private final Map<Integer, Counter> responses = new ConcurrentHashMap<>();
 
     /**
-     * @param server the label of the listener
-     */
+ * Creates a handler.
+ * @param server the listener label, for metrics
+ */
     HttpsQueries(HttpAnswers answers, String server, MeterRegistry registry) {
         this.answers = answers;
         this.server = server;
@@ -129,7 +131,9 @@ final class HttpsQueries implements Handler<HttpServerRequest> {
                 .end(reason + "\n");
     }
 
-    /** For how long a reply may be kept, in seconds (RFC 8484 §5.1, RFC 2308 §5). */
+    /**
+ * Returns the HTTP cache lifetime: the lowest TTL, capped by the SOA minimum for a negative response (RFC 8484 §5.1, RFC 2308 §5).
+ */
     static long leastTtl(Reply reply) {
         long least = Long.MAX_VALUE;
         for (ResourceRecord record : reply.all()) {
@@ -149,7 +153,7 @@ final class HttpsQueries implements Handler<HttpServerRequest> {
 
     private Counter counter(int status) {
         return Counter.builder("coredns_dns_https_responses")
-                .description("Responses over HTTPS by their status.")
+                .description("Number of DNS over HTTPS responses by HTTP status.")
                 .tag("server", server)
                 .tag("status", Integer.toString(status))
                 .register(registry);

@@ -19,15 +19,16 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Answers as bytes, for whoever asks the same question in the same bytes. Kept are those of blocks
- * whose plugins all say that they are steady ({@link Plugin#version}), and given while nothing has
- * changed. Where there is no room, a question that is asked again takes the place of another one.
- * For one thread.
+ * A cache of encoded UDP responses, keyed by the query bytes without the message ID. A hit skips decoding, the plugin chain and encoding. Unlike the {@code cache} plugin, it ignores TTLs: an entry is valid until a {@link Plugin#version} of its server block changes.
+ * 
+ * <p>A query evicts another entry only on its second miss. Not thread-safe; each UDP listener has its own.
  */
 final class KeptAnswers {
     private static final int SLOTS = 1 << 16;
 
-    /** Longer ones are rare, and cost more to keep than to make. */
+    /**
+ * Larger responses are rare, and cost more to cache than to rebuild.
+ */
     private static final int LONGEST = 512;
 
     private static final int HEADER = 12;
@@ -35,33 +36,47 @@ final class KeptAnswers {
     private static final VarHandle WORDS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Bytes that come from memory at once. */
+    /**
+ * The size of a CPU cache line.
+ */
     private static final int LINE = 64;
 
-    /** Questions that would have one place share a few. */
+    /**
+ * The associativity: each hash maps to a set of this many slots.
+ */
     private static final int GROUP = 4;
 
     private final @Nullable Kept[] slots = new @Nullable Kept[SLOTS];
 
-    /** The hash of what is in each slot. */
+    /**
+ * The query hash of the entry in each slot.
+ */
     private final int[] keys = new int[SLOTS];
 
-    /** For each packet of a batch its hash, and what may be the answer to it. */
+    /**
+ * The hash of each packet in the current batch. {@link #found} holds the candidate entries.
+ */
     private final int[] hashes = new int[UdpSocket.BATCH];
 
     private final @Nullable Kept[] found = new @Nullable Kept[UdpSocket.BATCH];
 
-    /** Where what is only read to have it at hand goes, so that it is read at all. */
+    /**
+ * Sink for prefetch reads. Without a visible use, the JIT removes them.
+ */
     @SuppressWarnings("UnusedVariable")
     private int touched;
 
-    /** The hashes of what was asked last and is not kept, each in two places. */
+    /**
+ * The hashes of recent misses that found their set full. Each hash is stored in two slots.
+ */
     private final int[] seen = new int[SLOTS];
 
     private @Nullable ZoneRouter router;
     private int hash;
 
-    /** An answer, and what it was made of. */
+    /**
+ * A cached response and the conditions under which it is valid.
+ */
     static final class Kept {
         private final byte[] bytes;
         private final int answerBytes;
@@ -69,15 +84,18 @@ final class KeptAnswers {
         private final long version;
         private final @Nullable Repeat repeat;
 
-        /** What observers are told; nothing where there are none, since it is most of the whole. */
+        /**
+ * The request and reply to report on a hit. Null if no plugin needs them, because they dominate the size of an entry.
+ */
         private final @Nullable Told told;
 
         private record Told(Request request, Reply reply) {}
 
         /**
-         * @param bytes the answer, then the question without its id
-         * @param answerBytes the length of the first
-         */
+ * Creates an entry.
+ * @param bytes the response, followed by the query without its ID
+ * @param answerBytes the length of the response
+ */
         Kept(byte[] bytes, int answerBytes, ZoneRouter.Route route, Reply reply, long version) {
             this.bytes = bytes;
             this.answerBytes = answerBytes;
@@ -98,7 +116,9 @@ final class KeptAnswers {
                     : block.clientVersion() == version && repeat.isGoodFor(client.getAddress());
         }
 
-        /** The answer to who has asked in {@code packet}, in the first {@link #length} bytes. */
+        /**
+ * Copies the ID from {@code packet} into the response, and returns the internal array. The response is its first {@link #length} bytes.
+ */
         byte[] answerTo(byte[] packet) {
             bytes[0] = packet[0];
             bytes[1] = packet[1];
@@ -109,7 +129,9 @@ final class KeptAnswers {
             return answerBytes;
         }
 
-        /** Tells observers that it was given again. */
+        /**
+ * Reports a cache hit to the plugins that observe or count hits.
+ */
         void tell(InetSocketAddress client, int requestBytes, long received) {
             if (told == null) {
                 return;
@@ -130,11 +152,9 @@ final class KeptAnswers {
     }
 
     /**
-     * Looks for the answers to a batch of packets at once. With many names each of them is far from
-     * the processor: so they come together, instead of one after the other.
-     *
-     * @param current the router by which they would be answered now
-     */
+ * Looks up the candidate entries for a whole batch and loads them into the CPU cache. With many names, each lookup misses the CPU cache; batching lets these memory accesses overlap.
+ * @param current the active router; the cache is cleared if it has changed
+ */
     void expect(ZoneRouter current, byte[][] packets, int[] lengths, int count) {
         if (router != current) {
             router = current;
@@ -160,11 +180,9 @@ final class KeptAnswers {
     }
 
     /**
-     * What was answered to a packet before; null where it has to be answered anew. If so, {@link
-     * #keep} may follow.
-     *
-     * @param index of the packet among those expected
-     */
+ * Returns the valid entry for a packet, or null on a miss. After a miss, the caller may call {@link #keep}.
+ * @param index the packet's index in the batch passed to {@link #expect}
+ */
     @Nullable Kept find(int index, byte[] packet, int length, InetSocketAddress client) {
         hash = hashes[index];
         Kept kept = found[index];
@@ -175,7 +193,9 @@ final class KeptAnswers {
         return hash & (SLOTS - GROUP);
     }
 
-    /** That of the answer to the same question, else a free one, else somebody's. */
+    /**
+ * Returns the slot with this hash, or else a free slot, or else the slot to evict.
+ */
     private int slot(int hash) {
         int group = group(hash);
         for (int at = group; at < group + GROUP; at++) {
@@ -186,7 +206,9 @@ final class KeptAnswers {
         return group + (hash >>> 30);
     }
 
-    /** Whether this was not asked lately; if so, it now was. Of two places others leave one. */
+    /**
+ * Returns true if the current query did not miss recently, and records the miss. With two slots, one usually survives collisions.
+ */
     private boolean isNew() {
         int one = hash & SLOTS - 1;
         int other = hash >>> Short.SIZE;
@@ -197,10 +219,9 @@ final class KeptAnswers {
     }
 
     /**
-     * Keeps the answer to the packet that was looked for last, if it may be given again.
-     *
-     * @param before of the block before it was asked
-     */
+ * Caches the response to the packet last passed to {@link #find}, if it is cacheable.
+ * @param before the chain's versions from before it served the query
+ */
     void keep(
             Responder.Prepared prepared,
             Versions before,
@@ -232,7 +253,9 @@ final class KeptAnswers {
         }
     }
 
-    /** A block's {@link Plugin#version} and {@link Plugin#clientVersion} at one time. */
+    /**
+ * A snapshot of a chain's {@link Plugin#version} and {@link Plugin#clientVersion}.
+ */
     record Versions(long forAll, long forClients) {
         static final Versions NONE = new Versions(Plugin.UNSTEADY, Plugin.UNSTEADY);
 
@@ -255,7 +278,9 @@ final class KeptAnswers {
                 && !request.metadata().isLedOn();
     }
 
-    /** Who mixes the case at random (as 0x20 does) never asks in the same bytes again. */
+    /**
+ * Detects 0x20 case randomization. Such queries do not repeat byte for byte, so caching them is useless.
+ */
     private static boolean hasCapitals(byte[] packet, int end) {
         for (int i = HEADER; i < end; i++) {
             if (packet[i] >= 'A' && packet[i] <= 'Z') {
@@ -265,7 +290,9 @@ final class KeptAnswers {
         return false;
     }
 
-    /** Of all but the id; the last words may overlap. */
+    /**
+ * Hashes the packet without its ID, eight bytes at a time. The last read may overlap the previous one.
+ */
     private static int hash(byte[] packet, int length) {
         if (length < HEADER) {
             return 0;

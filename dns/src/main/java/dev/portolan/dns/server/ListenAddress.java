@@ -4,24 +4,35 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Where server blocks are served together.
- *
- * @param host an address, or empty for all of this machine
- * @param port 0 for any free one
+ * The scheme, host and port of a listener. Server blocks with the same address share the listener.
+ * @param host an IP address, or empty for all interfaces
+ * @param port the port; 0 picks a free one
  */
 public record ListenAddress(Scheme scheme, String host, int port) {
-    /** What is spoken there. */
+    /**
+ * The protocol of a listener.
+ */
     public enum Scheme {
-        /** UDP and TCP. */
+        /**
+ * Plain DNS over UDP and TCP.
+ */
         DNS,
-        /** RFC 7858. */
+        /**
+ * DNS over TLS (RFC 7858).
+ */
         TLS,
-        /** RFC 8484. */
+        /**
+ * DNS over HTTPS (RFC 8484).
+ */
         HTTPS,
-        /** CoreDNS's own service. */
+        /**
+ * CoreDNS's DNS over gRPC.
+ */
         GRPC;
 
-        /** By the transport of a server key; empty for those that are not available. */
+        /**
+ * Returns the scheme for the transport of a server key, or empty if it is unsupported.
+ */
         static Optional<Scheme> find(String transport) {
             for (Scheme scheme : values()) {
                 if (scheme.label().equals(transport)) {
@@ -35,13 +46,17 @@ public record ListenAddress(Scheme scheme, String host, int port) {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** {@code tls://}, as before an address. */
+        /**
+ * Returns the URL prefix, such as {@code tls://}.
+ */
         String prefix() {
             return label() + "://";
         }
     }
 
-    /** As CoreDNS labels it: {@code dns://:53}, {@code tls://[::1]:853}. */
+    /**
+ * Returns the listener label in CoreDNS's format: {@code dns://:53}, {@code tls://[::1]:853}.
+ */
     @Override
     public String toString() {
         return scheme.prefix() + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;

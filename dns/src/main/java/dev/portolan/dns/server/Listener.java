@@ -5,27 +5,34 @@ import dev.portolan.dns.plugin.Listening;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** The sockets of one address, with what answers on them. For one thread at a time. */
+/**
+ * The sockets and I/O threads that serve one listen address. Callers must not use it from several threads at once.
+ */
 interface Listener extends AutoCloseable {
-    /** Where it is bound, after a port of 0 has been chosen. */
+    /**
+ * Returns the bound address, with port 0 resolved.
+ */
     InetSocketAddress address();
 
-    /** Begins to answer. */
+    /**
+ * Starts to answer queries.
+ */
     void start();
 
     /**
-     * Makes sure that it can be served as the next Corefile wants it.
-     *
-     * @throws IOException when it cannot, while it is open
-     */
+ * Checks new options and acquires the resources for them. This is the step of a reload that may fail.
+ * @throws IOException if the open listener cannot use the options
+ */
     void prepare(Listening next) throws IOException;
 
-    /** Is served so from now on: connections that are there may stay as they are. */
+    /**
+ * Applies prepared options. Existing connections may keep the old ones.
+ */
     void serve(Listening next);
 
     /**
-     * Takes no more queries, and closes when those under way are answered or have had their time.
-     */
+ * Stops accepting queries, waits a bounded time for those in flight, and closes the sockets.
+ */
     @Override
     void close() throws IOException;
 }

@@ -5,8 +5,7 @@ import dev.portolan.dns.plugin.MustWait;
 import io.vertx.core.Context;
 
 /**
- * Reads a socket for many clients, and answers what needs no waiting: whatever waits on it keeps
- * all of them waiting.
+ * An I/O thread that serves many clients and therefore must not block on a query.
  */
 final class ListenerThread extends Thread {
     ListenerThread(String name, Runnable task) {
@@ -15,10 +14,9 @@ final class ListenerThread extends Thread {
     }
 
     /**
-     * To be called before anything that may wait.
-     *
-     * @throws MustWait on a thread of this kind, and on an event loop, which is like it
-     */
+ * Checks that the current thread may block. Call this before a blocking operation.
+ * @throws MustWait on a listener thread or a Vert.x event loop
+ */
     static void refuseToWait() {
         if (Thread.currentThread() instanceof ListenerThread || Context.isOnEventLoopThread()) {
             throw new MustWait();

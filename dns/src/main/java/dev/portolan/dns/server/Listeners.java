@@ -15,8 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The sockets that are open. A change of plan keeps those that stay, so that no query is lost. For
- * one thread at a time.
+ * The open listeners of a server. A reload keeps the sockets of unchanged addresses, so that no query is lost. Not thread-safe.
  */
 final class Listeners implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Listeners.class);
@@ -39,11 +38,9 @@ final class Listeners implements AutoCloseable {
     }
 
     /**
-     * Opens what is new, serves what stays by the new plan, and closes what is no longer wanted, in
-     * this order. When something cannot be opened nothing changes.
-     *
-     * @throws IOException naming the address that cannot be bound
-     */
+ * Opens new listeners, reconfigures the remaining ones, and then closes the obsolete ones. If a listener cannot be opened, the old plan stays active.
+ * @throws IOException if an address cannot be bound
+ */
     void change(ServerPlan plan) throws IOException {
         Map<ListenAddress, Open> added = new LinkedHashMap<>();
         try {
@@ -78,14 +75,18 @@ final class Listeners implements AutoCloseable {
         gone.forEach(this::close);
     }
 
-    /** Where each address is really bound, after ports of 0 have been chosen. */
+    /**
+ * Returns the bound address of each listener, with port 0 resolved.
+ */
     Map<ListenAddress, InetSocketAddress> bound() {
         Map<ListenAddress, InetSocketAddress> bound = new LinkedHashMap<>();
         open.forEach((address, one) -> bound.put(address, one.listener().address()));
         return bound;
     }
 
-    /** What answers at an address; empty where nothing is open. */
+    /**
+ * Returns an in-process responder for an address, or empty if it has no listener.
+ */
     Optional<PacketAnswers> packets(ListenAddress address) {
         return Optional.ofNullable(open.get(address))
                 .map(one -> new PacketAnswers(one.responder(), one.listener().address()));

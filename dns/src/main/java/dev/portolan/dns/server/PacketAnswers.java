@@ -9,9 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Answers packets that are handed over inside of the process, as a listener answers those that come
- * from its sockets; {@link UdpSettings} do not count. Waits where an answer has to be waited for.
- * Safe for use by many threads. When the listener is closed it goes on with what was served last.
+ * A responder that answers query packets like a listener, but without sockets and without applying {@link UdpSettings}. Calls may block. After the listener closes, its last configuration stays in use. Thread-safe.
  */
 public final class PacketAnswers {
     private final Responder responder;
@@ -23,22 +21,22 @@ public final class PacketAnswers {
         this.local = local;
     }
 
-    /** Takes what a client would get. */
+    /**
+ * A consumer of response messages.
+ */
     @FunctionalInterface
     public interface Output {
         /**
-         * One message, without the length that TCP puts before it.
-         *
-         * @param buffer to be read before this returns
-         */
+ * Receives one message, without the TCP length prefix.
+ * @param buffer valid only during this call
+ */
         void write(byte[] buffer, int length) throws IOException;
     }
 
     /**
-     * Writes the reply: none, one message, or several where a zone is transferred over TCP.
-     *
-     * @throws IOException from the output
-     */
+ * Answers a query with at most one message, or with several for a zone transfer over TCP.
+ * @throws IOException if the output fails
+ */
     public void answer(byte[] packet, InetSocketAddress client, Transport transport, Output output)
             throws IOException {
         long received = System.nanoTime();

@@ -21,8 +21,9 @@ final class PageExecutor implements Executor, AutoCloseable {
     private final SequencedSet<Thread> running = new LinkedHashSet<>();
 
     /**
-     * @param deadline for one request and its response
-     */
+ * Creates an executor.
+ * @param deadline the time allowed for one request and its response
+ */
     PageExecutor(int maxExchanges, Duration deadline) {
         this.maxExchanges = maxExchanges;
         this.deadline = deadline;

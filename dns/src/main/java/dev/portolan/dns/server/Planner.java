@@ -27,7 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Makes a plan of a Corefile, or says everything that stands in the way. */
+/**
+ * A builder that sets up the plugins of a Corefile and produces a {@link ServerPlan}. Collects all errors instead of stopping at the first.
+ */
 final class Planner {
     private final Services services;
     private final int dnsPort;
@@ -46,10 +48,11 @@ final class Planner {
     }
 
     /**
-     * @param dnsPort for keys that name none
-     * @param defaultHost to listen on in blocks without {@code bind}; empty for all addresses
-     * @throws CorefileException with every problem of every directive
-     */
+ * Builds the plan without opening sockets.
+ * @param dnsPort the port for keys that have none
+ * @param defaultHost the listen address for blocks without {@code bind}; empty for all addresses
+ * @throws CorefileException with the errors of all directives
+ */
     static ServerPlan plan(Corefile corefile, Services services, int dnsPort, String defaultHost) {
         var planner = new Planner(services, dnsPort, defaultHost);
         planner.parts.version(corefile::digest);
@@ -90,7 +93,9 @@ final class Planner {
         });
     }
 
-    /** Its name; empty where there is none. */
+    /**
+ * Returns the name of the block's view, or an empty string.
+ */
     private static String view(ServerBlock definition) {
         return definition.named("view").stream()
                 .flatMap(directive -> directive.words().stream())
@@ -109,7 +114,9 @@ final class Planner {
                 .toList();
     }
 
-    /** An address has one certificate: the clients of the other would be turned away. */
+    /**
+ * Applies a block's listener options. Conflicting TLS settings are an error, because an address has only one certificate.
+ */
     private void listen(
             Token token, ServerKey key, ListenAddress address, UnaryOperator<Listening> how) {
         Listening before = listening.getOrDefault(address, Listening.DEFAULT);
@@ -118,7 +125,7 @@ final class Planner {
         if (address.scheme() != ListenAddress.Scheme.DNS
                 && before.tls().isPresent()
                 && !after.tls().equals(before.tls())) {
-            problem(token, key, ": another server block of " + address + " has another tls");
+            problem(token, key, ": another server block of " + address + " has different TLS settings");
         }
     }
 

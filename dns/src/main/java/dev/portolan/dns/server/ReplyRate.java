@@ -4,16 +4,16 @@ import java.net.InetAddress;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts replies to client networks against a limit for each second, with the burst of one second
- * (the generic cell rate algorithm). Networks share {@link #SLOTS} counters by a hash that clients
- * cannot foresee: one may, rarely, be held for another. Without locks.
+ * A lock-free limiter for responses per client network (IPv4 /24, IPv6 /56). Uses the generic cell rate algorithm with a burst of one second. A secretly seeded hash maps networks to {@link #SLOTS} slots, so two networks occasionally share a limit.
  */
 final class ReplyRate {
     private static final int SLOTS = 1 << 16;
     private static final long SECOND = 1_000_000_000;
     private static final int IPV6_NETWORK = 7;
 
-    /** For each slot until when what was sent would last at the allowed rate. */
+    /**
+ * The theoretical arrival time of each slot: the time at which its past responses are paid off at the allowed rate.
+ */
     private final AtomicLongArray used = new AtomicLongArray(SLOTS);
 
     private final long cost;
@@ -21,8 +21,9 @@ final class ReplyRate {
     private final long start;
 
     /**
-     * @param now in nanoseconds, as for {@link #allows}
-     */
+ * Creates a limiter.
+ * @param now the current {@link System#nanoTime}
+ */
     ReplyRate(int repliesPerSecond, long seed, long now) {
         this.cost = SECOND / repliesPerSecond;
         this.seed = seed;
@@ -30,10 +31,9 @@ final class ReplyRate {
     }
 
     /**
-     * Whether a reply to this client is within the limit; counts it if so.
-     *
-     * @param now in {@link System#nanoTime}
-     */
+ * Returns true, and counts the response, if the client's network is within the limit.
+ * @param now the current {@link System#nanoTime}
+ */
     boolean allows(InetAddress client, long now) {
         int slot = slot(client);
         long time = now - start;

@@ -22,19 +22,20 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /**
- * From the bytes of a query to the bytes of its reply, the same for all transports. The router may
- * be changed at any time; a query under way is finished with the one that it began with.
+ * The transport-independent query processing of one listener: routing, running the plugin chain and encoding. The router can be replaced at any time; a query in flight keeps the one it started with. Thread-safe.
  */
 final class Responder {
     private static final Reply REFUSED =
             Reply.failure(ResponseCode.REFUSED, ExtendedError.NOT_AUTHORITATIVE, "", "");
 
     /**
-     * The most queries over TCP, TLS, HTTPS or gRPC that wait at once, on all connections together.
-     */
+ * The maximum number of concurrent blocking queries, over all TCP, TLS, HTTPS or gRPC connections of the listener.
+ */
     static final int MAX_WAITING = 2048;
 
-    /** The most zones that are sent at once. Each transfer holds a list of all its records. */
+    /**
+ * The maximum number of concurrent zone transfers. Each holds a list of all its records.
+ */
     static final int MAX_TRANSFERS = 32;
 
     /** The reply to a query beyond one of these limits. */
@@ -50,8 +51,8 @@ final class Responder {
     }
 
     /**
-     * Takes one of {@link #MAX_WAITING} places; after true, the caller must call {@link #endWait}.
-     */
+ * Acquires one of {@link #MAX_WAITING} permits. If it returns true, the caller must call {@link #endWait}.
+ */
     boolean tryBeginWait(InetSocketAddress client) {
         return waiting.tryBegin(client.getAddress());
     }
@@ -64,17 +65,15 @@ final class Responder {
         router = next;
     }
 
-    /** What queries are routed with now. */
     ZoneRouter router() {
         return router;
     }
 
     /**
-     * A query that has been read and routed, before it is answered.
-     *
-     * @param refusal what it is told where it has no route
-     * @param options what the transport adds to the reply
-     */
+ * A query that is decoded and routed, but not yet answered.
+ * @param refusal the reply to send if there is no route
+ * @param options the EDNS options that the transport adds to the reply
+ */
     record Prepared(
             Query query,
             Request.Arrival arrival,
@@ -88,7 +87,9 @@ final class Responder {
             return new Prepared(query, arrival, router, route, refusal, more);
         }
 
-        /** As a guard wants it. */
+        /**
+ * Returns a copy with the guard's rejection and cookie applied.
+ */
         Prepared judged(UdpGuard.Verdict verdict) {
             Prepared allowed = verdict.instead().map(this::refused).orElse(this);
             return verdict.cookie().map(allowed::with).orElse(allowed);
@@ -102,7 +103,9 @@ final class Responder {
             return route.isPresent() && route.get().block().mayBlock(route.get().request());
         }
 
-        /** Whether the reply may be a whole zone, in more than one message. */
+        /**
+ * Returns true for a routed AXFR or IXFR, whose response can span several messages.
+ */
         boolean isTransfer() {
             return route.isPresent()
                     && (query.type() == RecordType.AXFR || query.type() == RecordType.IXFR);
@@ -110,9 +113,8 @@ final class Responder {
     }
 
     /**
-     * Reads a query; empty where there is nothing to prepare and {@link #unreadable} says what to
-     * do.
-     */
+ * Routes a decoded query. Returns empty if decoding failed; call {@link #unreadable} in that case.
+ */
     Optional<Prepared> prepare(
             QueryDecoder.Result decoded,
             InetSocketAddress client,
@@ -121,7 +123,9 @@ final class Responder {
         return prepare(decoded, client, local, transport, Request.Headers.NONE);
     }
 
-    /** The same for a query that came over HTTP. */
+    /**
+ * Routes a query that arrived with HTTP headers.
+ */
     Optional<Prepared> prepare(
             QueryDecoder.Result decoded,
             InetSocketAddress client,
@@ -145,7 +149,9 @@ final class Responder {
                         List.of()));
     }
 
-    /** The length of the reply to something that cannot be prepared; 0 for none. */
+    /**
+ * Encodes the error response to an invalid packet. Returns its length, or 0 if the packet gets no response.
+ */
     int unreadable(QueryDecoder.Result decoded, ReplyEncoder encoder) {
         return decoded instanceof QueryDecoder.Result.Unreadable unreadable
                 ? encoder.encodeHeader(unreadable)
@@ -153,12 +159,11 @@ final class Responder {
     }
 
     /**
-     * Answers into the encoder's buffer.
-     *
-     * @param received when the query came in, in {@link System#nanoTime}
-     * @return the length of the reply; 0 for none
-     * @throws MustWait on a thread that must not wait, where the answer needs that
-     */
+ * Serves the query and encodes the reply into the encoder's buffer.
+ * @param received the {@link System#nanoTime} at which the query arrived
+ * @return the length of the response; 0 for none
+ * @throws MustWait if the query would block an I/O thread
+ */
     int answer(
             Prepared prepared,
             int requestBytes,
@@ -169,10 +174,9 @@ final class Responder {
     }
 
     /**
-     * The reply before it is encoded.
-     *
-     * @throws MustWait on a thread that must not wait, where the answer needs that
-     */
+ * Runs the plugin chain and adds the transport's EDNS options to the reply.
+ * @throws MustWait if the query would block an I/O thread
+ */
     Reply serve(Prepared prepared) {
         Reply reply =
                 prepared.route().isEmpty() ? prepared.refusal() : serve(prepared.route().get());
@@ -186,7 +190,9 @@ final class Responder {
         return route.block().serve(route.request());
     }
 
-    /** Encodes what {@link #serve} has said, as {@link #answer} does, and tells observers of it. */
+    /**
+ * Encodes a reply and notifies the observing plugins. Returns its length, or 0 if the query is dropped.
+ */
     int encode(
             Prepared prepared,
             Reply reply,
@@ -215,19 +221,23 @@ final class Responder {
         return length;
     }
 
-    /** Sends what the encoder has. */
+    /**
+ * A callback that sends the message in the encoder's buffer.
+ */
     @FunctionalInterface
     interface Output {
         void write(int length) throws IOException;
     }
 
-    /** Answers a zone transfer over TCP, in as many messages as it takes (RFC 5936 §2.2). */
+    /**
+ * Sends a zone transfer over TCP, split into as many messages as needed (RFC 5936 §2.2).
+ */
     void transfer(
             Prepared prepared, int requestBytes, long received, ReplyEncoder encoder, Output output)
             throws IOException {
         ZoneRouter.Route route = prepared.route().orElseThrow();
         Reply reply = serve(route);
-        // A refusal takes no place, so clients without the right to transfer cannot use them up.
+        // A refusal takes no permit, so unauthorized clients cannot exhaust them.
         boolean isZone = reply.answers().size() > 1;
         boolean hasPlace = isZone && transfers.tryAcquire();
         if (isZone && !hasPlace) {
@@ -264,7 +274,7 @@ final class Responder {
                             ? encoder.encode(query, part, ReplyEncoder.MAX_MESSAGE)
                             : encoder.encodePart(query, part, sent);
             if (encoder.answerCount() == 0 && answers > 0) {
-                throw new IOException("a record is larger than a message");
+                throw new IOException("a record does not fit into a DNS message");
             }
             output.write(length);
             bytes += length;

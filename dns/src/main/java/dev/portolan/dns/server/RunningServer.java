@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A Corefile being served, and its change to the next. */
+/**
+ * The listeners, HTTP endpoints and background tasks of the active Corefile, with support for reloads. Thread-safe.
+ */
 public final class RunningServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RunningServer.class);
 
@@ -42,9 +44,10 @@ public final class RunningServer implements AutoCloseable {
     }
 
     /**
-     * @throws CorefileException with everything that is wrong with the Corefile
-     * @throws IOException naming the address that cannot be bound
-     */
+ * Starts to serve a Corefile.
+ * @throws CorefileException with all errors in the Corefile
+ * @throws IOException if an address cannot be bound
+ */
     public static RunningServer start(
             Corefile corefile, Services services, int dnsPort, String defaultHost, UdpSettings udp)
             throws IOException {
@@ -59,8 +62,8 @@ public final class RunningServer implements AutoCloseable {
     }
 
     /**
-     * Everything that is wrong with a Corefile; empty where it can be served. Touches no network.
-     */
+ * Validates a Corefile without opening sockets. Returns all errors, or an empty list if it is valid.
+ */
     public static List<Problem> check(Corefile corefile, Services services, int dnsPort) {
         try {
             Planner.plan(corefile, services, dnsPort, "");
@@ -71,12 +74,10 @@ public final class RunningServer implements AutoCloseable {
     }
 
     /**
-     * Serves another Corefile from now on. Sockets that both have stay open. On any exception the
-     * old one stays in force.
-     *
-     * @throws CorefileException with everything that is wrong with the Corefile
-     * @throws IOException naming the address that cannot be bound
-     */
+ * Switches to another Corefile, keeping the sockets that both use. If this fails, the old Corefile stays active.
+ * @throws CorefileException with all errors in the Corefile
+ * @throws IOException if an address cannot be bound
+ */
     public synchronized void change(Corefile corefile) throws IOException {
         ServerPlan plan = Planner.plan(corefile, services, dnsPort, defaultHost);
         boolean samePages = addresses(plan.parts()).equals(addresses(parts));
@@ -104,20 +105,23 @@ public final class RunningServer implements AutoCloseable {
         pages.show(parts.pages());
     }
 
-    /** What the plugins of the Corefile in force have asked for. */
+    /**
+ * Returns the settings that the plugins of the active Corefile registered.
+ */
     public synchronized ServerParts parts() {
         return parts;
     }
 
     /**
-     * Where DNS is served, by the label of the listener ({@code dns://:53}). Of plain DNS, UDP and
-     * TCP have the same port.
-     */
+ * Returns the bound address of each listener. Plain DNS uses the same port for UDP and TCP.
+ */
     public synchronized Map<ListenAddress, InetSocketAddress> bound() {
         return listeners.bound();
     }
 
-    /** What is served where, a line for each zone, as CoreDNS says it when it starts. */
+    /**
+ * Returns the startup banner, with one line per zone, as in CoreDNS.
+ */
     public synchronized String banner() {
         StringBuilder text = new StringBuilder();
         listeners.bound().entrySet().stream()
@@ -132,12 +136,16 @@ public final class RunningServer implements AutoCloseable {
         return text.toString();
     }
 
-    /** What answers at an address, without its sockets; empty where nothing is open. */
+    /**
+ * Returns an in-process responder for an address, or empty if it has no listener.
+ */
     public synchronized Optional<PacketAnswers> packets(ListenAddress address) {
         return listeners.packets(address);
     }
 
-    /** Where pages are, by the plugin that asked for them. */
+    /**
+ * Returns the addresses of the HTTP endpoints by plugin name.
+ */
     public synchronized Map<String, InetSocketAddress> pages() {
         return pages.bound();
     }

@@ -11,9 +11,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 
 /**
- * Makes and checks DNS cookies as RFC 9018 wants them, so that servers of different make behind one
- * address take each other's: SipHash-2-4 over the client's cookie, a time and the client's address.
- * Safe for use by many threads.
+ * A generator and verifier of DNS server cookies. Uses the RFC 9018 format, so that other implementations behind the same address accept them: SipHash-2-4 over the client cookie, a timestamp and the client address. Thread-safe.
  */
 final class ServerCookies {
     private static final int CLIENT = 8;
@@ -27,20 +25,28 @@ final class ServerCookies {
     private final InstantSource clock;
 
     /**
-     * @param secret 16 bytes
-     */
+ * Creates an instance with a 16-byte secret.
+ */
     ServerCookies(byte[] secret, InstantSource clock) {
         this.secret = secret.clone();
         this.clock = clock;
     }
 
-    /** What a query's cookie is. */
+    /**
+ * The result of checking a query's cookie.
+ */
     enum Verdict {
-        /** This server, or one with its secret, gave it to this address. */
+        /**
+ * Issued to this client address by a server with the same secret.
+ */
         GOOD,
-        /** The client's half alone, or one that is too old or not ours. */
+        /**
+ * The server cookie is missing, expired or wrong.
+ */
         UNKNOWN,
-        /** No cookie at all: FORMERR (RFC 7873 §5.2.2). */
+        /**
+ * The option has an invalid length, which requires FORMERR (RFC 7873 §5.2.2).
+ */
         MALFORMED
     }
 
@@ -61,7 +67,9 @@ final class ServerCookies {
         return isOurs ? Verdict.GOOD : Verdict.UNKNOWN;
     }
 
-    /** A new cookie for a client, with its own half before it. */
+    /**
+ * Returns an option with the client cookie followed by a fresh server cookie.
+ */
     EdnsOption give(EdnsOption asked, byte[] client) {
         byte[] cookie = Arrays.copyOf(Arrays.copyOf(asked.data(), CLIENT), WHOLE);
         cookie[CLIENT] = VERSION;
@@ -79,7 +87,9 @@ final class ServerCookies {
         return result;
     }
 
-    /** Seconds modulo 2^32, which comparisons by difference get over. */
+    /**
+ * Returns the epoch seconds modulo 2^32. Comparing by subtraction handles the wraparound.
+ */
     private int now() {
         return (int) clock.instant().getEpochSecond();
     }

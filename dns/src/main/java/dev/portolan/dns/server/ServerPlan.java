@@ -6,12 +6,10 @@ import dev.portolan.dns.plugin.ServerParts;
 import java.util.Map;
 
 /**
- * What a Corefile comes to: which zones are answered by which block on which address. Made without
- * touching the network.
- *
- * @param routers for each address to listen on
- * @param listening how each of them is served
- * @param parts what plugins want beside their places in the chains
+ * A validated Corefile, ready to serve but without open sockets.
+ * @param routers the router of each listen address
+ * @param listening the options of each listen address
+ * @param parts the tasks, endpoints and settings that the plugins registered
  */
 record ServerPlan(
         Map<ListenAddress, ZoneRouter> routers,

@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Answers the queries of one {@link TcpConnection}: what is quick at once, what may have to wait on
- * a thread of its own. Belongs to the thread of the connection's loop. The threads that wait touch
- * neither the connection nor the loop's desk: they hand the loop what is to be sent.
+ * The dispatcher for the queries of one {@link TcpConnection}. Answers on the event loop, and moves queries that may block to virtual threads.
+ * 
+ * <p>Confined to the event loop. The virtual threads never touch the connection or the loop's buffers; they submit their responses to the loop.
  */
 final class TcpAnswers {
     private static final Logger log = LoggerFactory.getLogger(TcpAnswers.class);
@@ -37,7 +37,9 @@ final class TcpAnswers {
     private final TcpLoop loop;
     private final TcpLoop.Desk desk;
 
-    /** How many queries are under way on other threads. */
+    /**
+ * The number of queries that are running on virtual threads.
+ */
     private int waiting;
 
     TcpAnswers(
@@ -61,11 +63,10 @@ final class TcpAnswers {
     }
 
     /**
-     * Answers the query on the loop's desk into the output there, or later.
-     *
-     * @param received when it came in, in {@link System#nanoTime}
-     * @return false where it is nothing that could be answered
-     */
+ * Answers the query in the loop's query buffer, either into its output buffer or asynchronously.
+ * @param received the {@link System#nanoTime} at which the query arrived
+ * @return false if the message is not a query
+ */
     boolean answer(int length, long received) {
         QueryDecoder.Result decoded = QueryDecoder.decode(desk.query, length);
         Optional<Responder.Prepared> readable =
@@ -88,7 +89,9 @@ final class TcpAnswers {
         return true;
     }
 
-    /** A client that has come over TCP gets a cookie for its next question over UDP. */
+    /**
+ * Adds a server cookie, which the client can use in later UDP queries.
+ */
     private Responder.Prepared withCookie(Responder.Prepared prepared) {
         Optional<UdpGuard> guard = around.answering().guard();
         return guard.isEmpty()
@@ -96,7 +99,9 @@ final class TcpAnswers {
                 : prepared.judged(guard.get().greet(prepared.query(), client.getAddress()));
     }
 
-    /** Tells a client that asks for how long a silent connection stays open (RFC 7828). */
+    /**
+ * Adds the idle timeout if the query has the edns-tcp-keepalive option (RFC 7828).
+ */
     private Responder.Prepared withKeepalive(Responder.Prepared prepared) {
         Optional<Query.Edns> edns = prepared.query().edns();
         if (edns.isEmpty() || edns.get().option(EdnsOption.TCP_KEEPALIVE).isEmpty()) {
@@ -131,8 +136,8 @@ final class TcpAnswers {
                 if (prepared.isTransfer()) {
                     transfer(prepared, length, received);
                 } else {
-                    // The place stays taken until the reply is fetched, which bounds unsent replies
-                    // too.
+                    // The permit is held until the response is flushed, which also bounds unsent
+                    // responses.
                     sendAndWait(awaitMessage(prepared, length, received));
                 }
             } catch (IOException e) {
@@ -182,17 +187,20 @@ final class TcpAnswers {
         return message.flip();
     }
 
-    /** On a thread that may wait: until the client has fetched it. */
+    /**
+ * Submits a message to the event loop and blocks until it is flushed.
+ */
     private void sendAndWait(ByteBuffer message) throws IOException {
         CompletableFuture<Boolean> fetched = new CompletableFuture<>();
         loop.execute(() -> connection.send(message, fetched));
         try {
-            // The loop closes the connection when this takes too long, unless it has ended itself.
+            // The loop enforces the write timeout. This one is a fallback in case the loop has
+            // stopped.
             if (!fetched.get(how.write().toMillis() * 2, TimeUnit.MILLISECONDS)) {
                 throw new IOException("the connection is closed");
             }
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("not fetched within " + how.write(), e);
+            throw new IOException("the client did not read the response within " + how.write(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

@@ -18,17 +18,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One connection of DNS over TCP or TLS (RFC 7766). Its loop answers what is quick in the order in
- * which it was asked, and what was asked together in one write. A query that may have to wait gets
- * a thread of its own ({@link TcpAnswers}) and is answered as soon as its answer is there. While
- * the client does not fetch its replies ({@link TcpReplies}), or too many of its queries wait,
- * nothing more is read. Belongs to the thread of its loop.
+ * A DNS connection over TCP or TLS (RFC 7766). Non-blocking queries are answered in order, with one write for each batch of pipelined queries. Queries that may block run on virtual threads ({@link TcpAnswers}) and are answered out of order.
+ * 
+ * <p>Reading pauses while the client does not read its responses ({@link TcpReplies}) or has too many queries in flight. Confined to the event loop.
  */
 final class TcpConnection {
-    /** Queries that may wait at once; more are read when one of them is answered. */
+    /**
+ * The maximum number of blocking queries in flight. At the limit, reading pauses.
+ */
     static final int MAX_WAITING = 128;
 
-    /** Bytes before each message that say how long it is (RFC 1035 §4.2.2). */
+    /**
+ * The size of the length field before each message (RFC 1035 §4.2.2).
+ */
     static final int PREFIX = 2;
 
     private static final Logger log = LoggerFactory.getLogger(TcpConnection.class);
@@ -36,10 +38,9 @@ final class TcpConnection {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     /**
-     * What a connection shares with the others of its listener.
-     *
-     * @param open how many there are
-     */
+ * The state that all connections of a listener share.
+ * @param open the number of open connections
+ */
     record Surroundings(Endpoint.Answering answering, AtomicInteger open) {
         Responder responder() {
             return answering.responder();
@@ -49,7 +50,9 @@ final class TcpConnection {
             return answering.encoders();
         }
 
-        /** For how long a connection may be silent: not for long where there are many. */
+        /**
+ * Returns the idle timeout, which is shortened above half the connection limit.
+ */
         Duration idle(Listening how) {
             boolean isShort = isCrowded() && how.idle().compareTo(CROWDED_IDLE) > 0;
             return isShort ? CROWDED_IDLE : how.idle();
@@ -71,19 +74,29 @@ final class TcpConnection {
     private final TcpReplies replies;
     private final SelectionKey key;
 
-    /** Has come in and is not answered: a part of a query, or what is for later. */
+    /**
+ * Input that is not yet processed: a partial query, or queries held back by backpressure.
+ */
     private ByteBuffer rest = NOTHING;
 
-    /** How many queries have been read. */
+    /**
+ * The number of queries read so far.
+ */
     private int asked;
 
-    /** Whether nothing more will come from the client. */
+    /**
+ * True once the client has closed its side of the connection.
+ */
     private boolean heardAll;
 
-    /** Whether nothing more is to be answered than what is under way. */
+    /**
+ * True if the connection accepts no more queries and closes after those in flight.
+ */
     private boolean isEnding;
 
-    /** Since when the client is silent. */
+    /**
+ * The {@link System#nanoTime} of the last activity.
+ */
     private long silentSince = System.nanoTime();
 
     private TcpConnection(
@@ -103,10 +116,9 @@ final class TcpConnection {
     }
 
     /**
-     * Answers until the client has asked everything, is silent for too long, or talks nonsense.
-     *
-     * @param link the bytes of the channel
-     */
+ * Registers a connection with the loop, which serves it until the client closes it, times out, or sends a message that is not a query.
+ * @param link the plaintext or TLS stream on the channel
+ */
     static void serve(
             SocketChannel channel, Link link, Listening how, Surroundings around, TcpLoop loop)
             throws IOException {
@@ -122,7 +134,9 @@ final class TcpConnection {
         }
     }
 
-    /** Sends, reads and answers what can be at once, and says what it waits for. */
+    /**
+ * Flushes, reads and answers as much as possible without blocking, then updates the selector interest.
+ */
     private void proceed() {
         try {
             if (replies.areFetched()) {
@@ -156,7 +170,9 @@ final class TcpConnection {
         return !isEnding && answers.waiting() < MAX_WAITING && !replies.areStuck();
     }
 
-    /** Answers what was left for later, and then what has come in since. */
+    /**
+ * Answers the pending input first, then reads and answers new queries.
+ */
     private void answerRest() throws IOException {
         ByteBuffer input = desk.input.clear().put(rest);
         rest = NOTHING;
@@ -210,10 +226,9 @@ final class TcpConnection {
     }
 
     /**
-     * Sends a message that another thread has made. Runs on the loop's thread.
-     *
-     * @param fetched tells the other thread that the next may follow; false when this is closed
-     */
+ * Sends a response from a virtual thread. Must run on the event loop.
+ * @param fetched completes with true when the message is flushed, or with false if the connection closes
+ */
     void send(ByteBuffer message, CompletableFuture<Boolean> fetched) {
         if (!channel.isOpen()) {
             fetched.complete(false);
@@ -224,7 +239,9 @@ final class TcpConnection {
         proceed();
     }
 
-    /** Goes on after a query that has been under way on another thread. */
+    /**
+ * Resumes processing after a query has finished on a virtual thread.
+ */
     void answered() {
         silentSince = System.nanoTime();
         if (channel.isOpen()) {
@@ -232,7 +249,9 @@ final class TcpConnection {
         }
     }
 
-    /** Closes it when the client is silent, or does not fetch its replies, for too long. */
+    /**
+ * Closes the connection if the read, idle or write timeout has expired.
+ */
     void look(long now) {
         Duration patience = asked == 0 ? how.read() : isEnding ? how.idle() : around.idle(how);
         boolean isSilent = now - silentSince > patience.toNanos();
@@ -240,21 +259,22 @@ final class TcpConnection {
         if (isStuck || (isSilent && (answers.waiting() == 0 || isEnding))) {
             close();
         } else if (isSilent && rest.hasRemaining() && answers.waiting() < MAX_WAITING) {
-            finish(); // in the middle of a query
+            finish(); // The client stalled in the middle of a query.
         }
     }
 
     /**
-     * Since when the server waits for the next query, in {@link System#nanoTime}; empty while it
-     * answers.
-     */
+ * Returns the {@link System#nanoTime} at which the connection became idle, or empty while it is busy.
+ */
     OptionalLong awaitedSince() {
         return answers.waiting() == 0 && !replies.areStuck()
                 ? OptionalLong.of(silentSince)
                 : OptionalLong.empty();
     }
 
-    /** Answers what has come in, and closes when nothing is under way. */
+    /**
+ * Answers the queries received so far, and closes once none is in flight.
+ */
     void finish() {
         proceed();
         isEnding = true;

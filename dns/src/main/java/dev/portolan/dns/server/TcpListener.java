@@ -21,9 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Serves TCP on one address, in clear text or with TLS (RFC 7858): connections are shared out among
- * a few {@link TcpLoop}s. When half of {@link #MAX_CONNECTIONS} are open, those that are silent are
- * closed early; when all are, the one that a loop has waited for longest makes room for the next.
+ * A listener for DNS over TCP or TLS (RFC 7858) that distributes connections over a few {@link TcpLoop}s. Above half of {@link #MAX_CONNECTIONS}, the idle timeout is shortened. At the limit, a new connection evicts the longest idle one on its loop.
  */
 final class TcpListener implements Listener {
     static final int MAX_CONNECTIONS = 4096;
@@ -43,7 +41,9 @@ final class TcpListener implements Listener {
     private volatile Listening how;
     private boolean started;
 
-    /** Belongs to the first loop. */
+    /**
+ * The round-robin position. Confined to the first loop, which accepts connections.
+ */
     private int next;
 
     private TcpListener(
@@ -61,13 +61,17 @@ final class TcpListener implements Listener {
         this.how = how;
     }
 
-    /** Clear text. */
+    /**
+ * Binds a plaintext listener.
+ */
     static TcpListener open(InetSocketAddress address, Endpoint.Answering answering, Listening how)
             throws IOException {
         return open(address, answering, false, how);
     }
 
-    /** TLS, where there is a certificate. */
+    /**
+ * Binds a TLS listener, which uses plaintext if the options have no certificate.
+ */
     static TcpListener openTls(
             InetSocketAddress address, Endpoint.Answering answering, Listening how)
             throws IOException {
@@ -118,7 +122,7 @@ final class TcpListener implements Listener {
     public void close() throws IOException {
         server.close();
         if (!started) {
-            start(); // it is the loops that let go of the port
+            start(); // Only the event loops can release the port.
         }
         loops.forEach(loop -> loop.finish(CLOSE_WAIT));
         try {
@@ -141,7 +145,8 @@ final class TcpListener implements Listener {
         } catch (IOException e) {
             if (server.isOpen()) {
                 log.warn("event=dns.tcp.accept-failed address={} detail={}", address, e.toString());
-                // Whatever is missing, such as file descriptors, is not there at once.
+                // Back off: the cause, such as a lack of file descriptors, does not go away
+                // immediately.
                 LockSupport.parkNanos(ACCEPT_PAUSE.toNanos());
             }
         }

@@ -23,20 +23,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /**
- * One thread that serves many connections, each when something has come in for it or can go out.
- * Other threads hand it what they have for a connection as tasks.
+ * A selector thread that serves many TCP connections. Other threads act on a connection by submitting tasks.
  */
 final class TcpLoop implements Executor {
     private static final Logger log = LoggerFactory.getLogger(TcpLoop.class);
 
-    /** How often it looks for clients that are silent for too long. */
     private static final Duration LOOK = Duration.ofMillis(200);
 
     private final Selector selector;
     private final Thread thread;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    /** These belong to the thread. */
+    /**
+ * This field and the following ones are confined to the loop's thread.
+ */
     private final Set<TcpConnection> connections = new HashSet<>();
 
     private final Desk desk = new Desk();
@@ -44,12 +44,16 @@ final class TcpLoop implements Executor {
     private boolean ending;
     private long end;
 
-    /** What connections work with, one at a time. */
+    /**
+ * The buffers that the connections of one loop use in turn.
+ */
     static final class Desk {
         final ReplyEncoder encoder = new ReplyEncoder();
         final byte[] query = new byte[ReplyEncoder.MAX_MESSAGE];
 
-        /** For a query of which a part has come in, and for what follows it. */
+        /**
+ * Large enough for a partial query plus the next read.
+ */
         final ByteBuffer input =
                 ByteBuffer.allocateDirect(
                         TcpConnection.PREFIX + ReplyEncoder.MAX_MESSAGE + Link.ROOM);
@@ -71,7 +75,9 @@ final class TcpLoop implements Executor {
         thread.start();
     }
 
-    /** Has the thread do something soon; never, once it has ended. */
+    /**
+ * Queues a task for the loop's thread. Tasks submitted after shutdown has completed never run.
+ */
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
@@ -80,7 +86,9 @@ final class TcpLoop implements Executor {
         }
     }
 
-    /** Calls {@code ready} on the thread whenever the channel is. */
+    /**
+ * Registers a channel. The callback runs on the loop's thread whenever the channel is ready.
+ */
     SelectionKey watch(SelectableChannel channel, int operations, Runnable ready)
             throws IOException {
         return channel.configureBlocking(false).register(selector, operations, ready);
@@ -102,10 +110,9 @@ final class TcpLoop implements Executor {
     }
 
     /**
-     * Hangs up on the client that is awaited for longest.
-     *
-     * @return false when all have asked something
-     */
+ * Closes the connection that has been idle longest.
+ * @return false if all connections are busy
+ */
     boolean makeRoom() {
         long now = System.nanoTime();
         Optional<TcpConnection> slowest =
@@ -118,7 +125,9 @@ final class TcpLoop implements Executor {
         return slowest.isPresent();
     }
 
-    /** Has connections answer what they have taken in, and ends with the last one. */
+    /**
+ * Starts to drain all connections. The thread ends after the last one closes, or at the timeout.
+ */
     void finish(Duration atMost) {
         execute(() -> {
             ending = true;
@@ -127,7 +136,9 @@ final class TcpLoop implements Executor {
         });
     }
 
-    /** After {@link #finish}, and after whoever hands it connections has ended. */
+    /**
+ * Waits for the thread and closes the remaining connections. Call this after {@link #finish}, and after the accepting loop has ended.
+ */
     void join() throws IOException, InterruptedException {
         thread.join();
         runTasks();

@@ -11,24 +11,28 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Replies on their way to the client of one {@link TcpConnection}, and whether it fetches them.
- * Belongs to the thread of the connection's loop; others may wait for what {@link #tellWhenFetched}
- * was given.
+ * The output side of a {@link TcpConnection}, which tracks whether the client keeps up. Confined to the event loop; other threads may wait on the futures passed to {@link #tellWhenFetched}.
  */
 final class TcpReplies {
     private final Link link;
 
-    /** Since when the client has not fetched its replies. */
+    /**
+ * The time of the first incomplete flush; empty if all output is flushed.
+ */
     private Optional<Long> stuckSince = Optional.empty();
 
-    /** Threads that go on when the client has fetched everything. */
+    /**
+ * The futures of the threads that wait for a complete flush.
+ */
     private final List<CompletableFuture<Boolean>> senders = new ArrayList<>();
 
     TcpReplies(Link link) {
         this.link = link;
     }
 
-    /** Sends what has been put into a buffer, and empties it. */
+    /**
+ * Writes the content of the buffer and clears it.
+ */
     void sendAll(ByteBuffer output) throws IOException {
         if (output.position() > 0) {
             link.write(output.flip());
@@ -37,12 +41,16 @@ final class TcpReplies {
         }
     }
 
-    /** Sends one message, of which the rest goes out with {@link #areFetched}. */
+    /**
+ * Writes a message. Bytes that the socket does not accept are queued for {@link #areFetched}.
+ */
     void send(ByteBuffer message) throws IOException {
         link.write(message);
     }
 
-    /** Sends what is left, and says whether the client has fetched all that it was sent. */
+    /**
+ * Writes the queued bytes. Returns true if none remain.
+ */
     boolean areFetched() throws IOException {
         if (!link.flush()) {
             stuckSince = stuckSince.or(() -> Optional.of(System.nanoTime()));
@@ -54,25 +62,32 @@ final class TcpReplies {
         return true;
     }
 
-    /** Completes with true when the client has fetched everything, with false when it is gone. */
+    /**
+ * Completes the future with true after the next complete flush, or with false if the connection closes.
+ */
     void tellWhenFetched(CompletableFuture<Boolean> sender) {
         senders.add(sender);
     }
 
-    /** Has those who wait go on: the client fetches nothing any more. */
+    /**
+ * Releases the waiting threads because the connection is closed.
+ */
     void giveUp() {
         senders.forEach(sender -> sender.complete(false));
         senders.clear();
     }
 
-    /** Whether the client has to fetch something before more can be sent. */
+    /**
+ * Returns true if the socket's send buffer was full at the last flush.
+ */
     boolean areStuck() {
         return stuckSince.isPresent();
     }
 
     /**
-     * @param now in {@link System#nanoTime}
-     */
+ * Returns true if output has been blocked beyond the timeout.
+ * @param now the current {@link System#nanoTime}
+ */
     boolean areStuckForLongerThan(Duration patience, long now) {
         return stuckSince.isPresent() && now - stuckSince.get() > patience.toNanos();
     }

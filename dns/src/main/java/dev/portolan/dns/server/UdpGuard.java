@@ -16,7 +16,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Decides what a query over UDP gets before it is answered, by {@link UdpSettings}. */
+/**
+ * The protection against spoofed UDP queries: DNS cookies and response rate limiting, as configured by {@link UdpSettings}. Thread-safe.
+ */
 final class UdpGuard {
     private static final Verdict PASS = new Verdict(Optional.empty(), Optional.empty());
     private static final Verdict MALFORMED =
@@ -41,7 +43,9 @@ final class UdpGuard {
         this.truncated = counter(registry, "truncated");
     }
 
-    /** The guard that the settings ask for, if they ask for any. */
+    /**
+ * Returns a guard, or empty if both cookies and rate limiting are off.
+ */
     static Optional<UdpGuard> of(UdpSettings settings, Services services) {
         if (!settings.cookies() && settings.repliesPerSecond() == 0) {
             return Optional.empty();
@@ -66,16 +70,16 @@ final class UdpGuard {
     }
 
     /**
-     * What a query gets.
-     *
-     * @param instead of an answer; empty where it may have one
-     * @param cookie to be put into the reply
-     */
+ * The result of checking a query.
+ * @param instead the reply that replaces the answer; empty if the query is allowed
+ * @param cookie the cookie to add to the reply
+ */
     record Verdict(Optional<Reply> instead, Optional<EdnsOption> cookie) {}
 
     /**
-     * @param received in {@link System#nanoTime}
-     */
+ * Checks a UDP query. A valid cookie exempts it from the rate limit.
+ * @param received the {@link System#nanoTime} at which the query arrived
+ */
     Verdict judge(Query query, InetAddress client, long received) {
         Optional<EdnsOption> asked = cookie(query);
         if (asked.isEmpty()) {
@@ -94,9 +98,8 @@ final class UdpGuard {
     }
 
     /**
-     * What a query over TCP gets: a cookie where it has one (RFC 7873 §5.2). There is no limit, for
-     * its sender is known.
-     */
+ * Checks a TCP query, and issues a cookie if the query has one (RFC 7873 §5.2). No rate limit applies, because TCP verifies the source address.
+ */
     Verdict greet(Query query, InetAddress client) {
         Optional<EdnsOption> asked = cookie(query);
         if (asked.isEmpty()) {
@@ -115,7 +118,9 @@ final class UdpGuard {
                 : query.edns().get().option(EdnsOption.COOKIE);
     }
 
-    /** Whether a query without a cookie may have an answer; counts it if so. */
+    /**
+ * Returns true, and counts the response, if the client's network is within the rate limit.
+ */
     boolean isWithinRate(InetAddress client, long received) {
         return rate.isEmpty() || rate.get().allows(client, received);
     }
@@ -137,7 +142,7 @@ final class UdpGuard {
 
     private static Counter counter(MeterRegistry registry, String how) {
         return Counter.builder("portolan_dns_udp_limited")
-                .description("Queries over UDP beyond the rate of their network, by what they got.")
+                .description("Number of rate-limited UDP queries, by whether the response was truncated or dropped.")
                 .tag("reply", how)
                 .register(registry);
     }

@@ -19,9 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Serves UDP on one address. One platform thread reads and answers what can be answered at once; a
- * query that may have to wait gets a virtual thread, of which there are at most {@link
- * #MAX_WAITING}: beyond that queries are dropped, as by a full socket.
+ * A listener on one UDP socket. A platform thread reads batches and answers the non-blocking queries. Queries that may block run on virtual threads; beyond {@link #MAX_WAITING} they are dropped, as if the socket buffer were full.
  */
 final class UdpListener implements AutoCloseable {
     static final int MAX_WAITING = 4096;
@@ -37,7 +35,9 @@ final class UdpListener implements AutoCloseable {
     private final Encoders encoders;
     private final Optional<UdpGuard> guard;
 
-    /** Belongs to the thread. */
+    /**
+ * The current batch. Confined to the listener thread.
+ */
     private final byte[][] packets = new byte[UdpSocket.BATCH][UdpSocket.MAX_PACKET];
 
     private final int[] lengths = new int[UdpSocket.BATCH];
@@ -55,10 +55,9 @@ final class UdpListener implements AutoCloseable {
     }
 
     /**
-     * Further sockets of this address may follow; TCP keeps strangers off the port.
-     *
-     * @throws IOException when the address cannot be bound
-     */
+ * Binds a socket with SO_REUSEPORT. The TCP socket on the same port keeps a second server from starting there.
+ * @throws IOException if the address cannot be bound
+ */
     static UdpListener open(InetSocketAddress address, Endpoint.Answering answering)
             throws IOException {
         return new UdpListener(UdpSocket.open(address), answering);
@@ -72,7 +71,9 @@ final class UdpListener implements AutoCloseable {
         thread.start();
     }
 
-    /** Answers what the socket has taken in, and what waits for its answer; then closes. */
+    /**
+ * Answers the queued packets, waits a bounded time for queries in flight, and closes the socket.
+ */
     @Override
     public void close() {
         closed = true;
@@ -93,9 +94,8 @@ final class UdpListener implements AutoCloseable {
     }
 
     /**
-     * A packet without content makes the thread see that it is to end. Where several sockets share
-     * the port it may come to another one, which ignores it; the next has another sender.
-     */
+ * Sends an empty packet to wake the listener thread. If several sockets share the port, another may receive and ignore it, so each attempt uses a new source port.
+ */
     private void wake() throws IOException {
         InetAddress own = address().getAddress();
         InetAddress to = own.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : own;
@@ -114,7 +114,9 @@ final class UdpListener implements AutoCloseable {
         }
     }
 
-    /** Answers the packets that come at once; false where there were none. */
+    /**
+ * Receives and answers one batch. Returns false if there were no packets.
+ */
     private boolean serve(boolean wait, ReplyEncoder encoder) {
         try {
             int count = socket.receive(wait);
@@ -168,7 +170,9 @@ final class UdpListener implements AutoCloseable {
         return guard.isEmpty() || guard.get().isWithinRate(client.getAddress(), received);
     }
 
-    /** The length of the reply in the encoder; 0 for none, or for one that follows later. */
+    /**
+ * Answers a cache miss. Returns the length of the response in the encoder, or 0 if there is none or it is sent asynchronously.
+ */
     private int answerAnew(
             int index, long received, InetSocketAddress client, ReplyEncoder encoder) {
         byte[] packet = packets[index];

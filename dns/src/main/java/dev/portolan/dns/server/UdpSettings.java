@@ -7,25 +7,19 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * How UDP is guarded against queries with a false sender, beyond what CoreDNS does. All of it is
- * off by default.
- *
- * @param cookies whether clients that know DNS cookies get one (RFC 7873)
- * @param cookieSecret 32 hexadecimal digits, the same on all servers behind one address; empty for
- *     one that is made at each start
- * @param repliesPerSecond to one client network (/24 of IPv4, /56 of IPv6) that shows no valid
- *     cookie; 0 for no limit. Every second reply beyond it is an empty one that sends the client to
- *     TCP, the others are left out.
+ * The protection against spoofed UDP queries. CoreDNS has no equivalent, and it is off by default.
+ * @param cookies enables DNS cookies (RFC 7873)
+ * @param cookieSecret 32 hexadecimal digits, shared by all servers behind one address; if empty, a secret is generated at startup
+ * @param repliesPerSecond the limit per client network (IPv4 /24, IPv6 /56) for queries without a valid cookie; 0 for no limit. Half of the excess queries get an empty truncated response, so that the client retries over TCP. The rest are dropped.
  */
 public record UdpSettings(boolean cookies, Optional<String> cookieSecret, int repliesPerSecond) {
     public static final UdpSettings DEFAULT = new UdpSettings(false, Optional.empty(), 0);
     private static final int SECRET_DIGITS = 32;
 
     /**
-     * The same, with the secret in a file, so that it stands in no settings.
-     *
-     * @throws IOException when the file cannot be read or has no secret
-     */
+ * Creates settings with a secret from a file, which keeps it out of the configuration.
+ * @throws IOException if the file is unreadable or the secret is invalid
+ */
     public static UdpSettings of(
             boolean cookies, Optional<Path> cookieSecretFile, int repliesPerSecond)
             throws IOException {
@@ -49,7 +43,7 @@ public record UdpSettings(boolean cookies, Optional<String> cookieSecret, int re
             if (secret.length() != SECRET_DIGITS
                     || !secret.chars().allMatch(HexFormat::isHexDigit)) {
                 throw new IllegalArgumentException(
-                        "the secret of DNS cookies must be 32 hexadecimal digits");
+                        "the DNS cookie secret must be 32 hexadecimal digits");
             }
         });
     }

@@ -7,9 +7,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the queries of a listener that wait at once. One address gets at most seven eighths of the
- * places: a single busy forwarder loses little, and a flood leaves room for other clients.
- * Thread-safe.
+ * A limit on the concurrent blocking queries of a listener. One client address gets at most seven eighths of the permits: a single busy forwarder loses little, and a flood leaves capacity for other clients. Thread-safe.
  */
 final class WaitingQueries {
     private final int capacity;
@@ -25,7 +23,9 @@ final class WaitingQueries {
         return capacity - capacity / 8;
     }
 
-    /** Takes a place without blocking. After true, the caller must call {@link #end}. */
+    /**
+ * Acquires a permit without blocking. If it returns true, the caller must call {@link #end}.
+ */
     boolean tryBegin(InetAddress client) {
         if (!free.tryAcquire()) {
             return false;

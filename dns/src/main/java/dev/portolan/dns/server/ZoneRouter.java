@@ -19,9 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the server block of a query: the one whose zone is the longest part of the name; for DS the
- * block of the parent, which holds the record (RFC 4035 §3.1.4.1). Of several blocks for one zone
- * the first whose view wants the query. Immutable.
+ * The router that selects a query's server block by the longest matching zone. A DS query for a zone apex goes to the parent zone, if it is served (RFC 4035 §3.1.4.1). Among blocks for the same zone, the first with a matching view wins. Immutable.
  */
 final class ZoneRouter {
     private static final int STANDARD = 0;
@@ -34,15 +32,15 @@ final class ZoneRouter {
     private final List<Plugin> dropObservers;
 
     /**
-     * A block at one of its keys.
-     *
-     * @param view what it wants; empty for everything
-     */
+ * A server block for a zone.
+ * @param view the request filter; empty to accept all requests
+ */
     record Served(Block block, Optional<Predicate<Request>> view) {}
 
     /**
-     * @param server the label of the listener
-     */
+ * Creates a router.
+ * @param server the listener label
+ */
     ZoneRouter(String server, Map<DomainName, List<Served>> blocks) {
         this.server = server;
         this.blocks =
@@ -71,7 +69,9 @@ final class ZoneRouter {
         return List.copyOf(byName.values());
     }
 
-    /** Shows a query that has no route to those who count them. */
+    /**
+ * Reports a query without a route to the observing plugins.
+ */
     void observeDropped(
             Query query,
             Request.Arrival arrival,
@@ -87,20 +87,28 @@ final class ZoneRouter {
         }
     }
 
-    /** The label of the listener. */
+    /**
+ * Returns the listener label, such as {@code dns://:53}.
+ */
     String server() {
         return server;
     }
 
-    /** Whether it may depend on more than the question where a query goes. */
+    /**
+ * Returns true if any block has a view, so that routing can depend on more than the query.
+ */
     boolean hasViews() {
         return hasViews;
     }
 
-    /** Where a query goes. */
+    /**
+ * The selected plugin chain and the request to pass to it.
+ */
     record Route(Block block, Request request) {}
 
-    /** What is answered before any block is looked for; empty where the query may be served. */
+    /**
+ * Returns an error reply if the EDNS version, class or opcode is unsupported, and otherwise empty.
+ */
     Optional<Reply> refusal(Query query) {
         if (query.edns().isPresent() && query.edns().get().version() != 0) {
             return Optional.of(Reply.failure(ResponseCode.BADVERS, "", ""));
@@ -144,7 +152,9 @@ final class ZoneRouter {
         }
     }
 
-    /** Each block describes the query for itself alone. */
+    /**
+ * Returns a route to the first block whose view matches. Each block starts with fresh metadata.
+ */
     private Optional<Route> wanting(
             List<Served> served, Query query, Request.Arrival arrival, DomainName zone, int depth) {
         for (Served one : served) {
@@ -157,7 +167,9 @@ final class ZoneRouter {
         return Optional.empty();
     }
 
-    /** Answers what another answer needs. */
+    /**
+ * Answers a plugin's internal lookup, such as for a CNAME target.
+ */
     private Reply answer(Query query, Request.Arrival arrival, int depth) {
         return route(query, arrival, depth)
                 .map(route -> route.block().serve(route.request()))

@@ -1,6 +1,5 @@
 /**
- * The network side of the server: listeners, routing of queries to server blocks, and the change
- * from one Corefile to the next.
+ * The network layer of the DNS server: listeners, routing of queries to server blocks, the response cache and Corefile reloads.
  */
 @NullMarked
 package dev.portolan.dns.server;

@@ -15,13 +15,14 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Up to {@link #BATCH} packets for each call of Linux's {@code recvmmsg} and {@code sendmmsg}. A
- * reply is written over the packet that it is for.
+ * A Linux UDP socket that transfers up to {@link #BATCH} packets per {@code recvmmsg} or {@code sendmmsg} call. Each response overwrites the buffer of its query.
  */
 final class BatchSocket implements UdpSocket {
     private static final Logger log = LoggerFactory.getLogger(BatchSocket.class);
 
-    /** Where the fields of a {@code mmsghdr} are. */
+    /**
+ * The field offsets in {@code struct mmsghdr}.
+ */
     private static final int NAME = 0;
 
     private static final int NAME_LENGTH = 8;
@@ -32,23 +33,28 @@ final class BatchSocket implements UdpSocket {
     private static final int LENGTH = 56;
     private static final int HEADER = 64;
 
-    /** An {@code iovec}: address and length. */
+    /**
+ * The size of {@code struct iovec}: a pointer and a length.
+ */
     private static final int VECTOR = 16;
 
     /**
-     * From one packet to the next. Were it a power of two, the beginnings of all would want the
-     * same few places of the processor's cache.
-     */
+ * The distance between packet buffers. With a power of two, the starts of all packets would compete for the same CPU cache sets.
+ */
     private static final int ROOM = MAX_PACKET + 192;
 
     private final BoundSocket socket;
 
-    /** Taken by whoever uses the descriptor, so that it is not closed and given to another file. */
+    /**
+ * Read-locked during system calls, so that the descriptor cannot be closed and reused for another file meanwhile.
+ */
     private final ReadWriteLock use = new ReentrantReadWriteLock();
 
     private volatile boolean isClosed;
 
-    /** All below belongs to the thread that reads. */
+    /**
+ * This field and the following ones are confined to the receiving thread.
+ */
     private final MemorySegment errors;
 
     private final MemorySegment names;
@@ -60,7 +66,9 @@ final class BatchSocket implements UdpSocket {
     private int received;
     private int queued;
 
-    /** Closes the socket when it is closed. */
+    /**
+ * Takes ownership of the socket.
+ */
     BatchSocket(BoundSocket socket) {
         this.socket = socket;
         Arena arena = Arena.ofAuto();
@@ -106,7 +114,7 @@ final class BatchSocket implements UdpSocket {
             } finally {
                 use.readLock().unlock();
             }
-            requireOpen(); // whoever waited is woken by the end of the socket
+            requireOpen(); // Closing the socket also wakes a blocked call.
             if (count >= 0) {
                 received = count;
                 return count;
@@ -224,7 +232,9 @@ final class BatchSocket implements UdpSocket {
         }
     }
 
-    /** The first of these messages, which is larger than what the next network takes. */
+    /**
+ * Sends the first message with IP fragmentation allowed, because it exceeds the MTU.
+ */
     private synchronized int sendInPieces(MemorySegment state, MemorySegment messages)
             throws IOException {
         requireOpen();
@@ -254,7 +264,7 @@ final class BatchSocket implements UdpSocket {
         isClosed = true;
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = Libc.newErrors(arena);
-            // It says that the socket is not connected, and wakes who waits on it all the same.
+            // Fails with ENOTCONN on a UDP socket, but still wakes a blocked receiver.
             Libc.call(Libc.SHUTDOWN, state, socket.descriptor(), Libc.SHUT_RDWR);
             use.writeLock().lock();
             try {

@@ -14,13 +14,11 @@ import java.net.InetSocketAddress;
 import java.net.SocketException;
 
 /**
- * A socket of Linux for UDP that listens, and what has been agreed with the kernel about it.
- *
- * @param descriptor of the open socket; whoever holds this closes it
- * @param family {@link SocketName#IPV4} or {@link SocketName#IPV6}, which takes IPv4 too
- * @param address with the port that it has got
- * @param tellsReceivers whether each packet says which address of the machine it came to; not
- *     needed where there is but one
+ * The file descriptor and configuration of a bound Linux UDP socket.
+ * @param descriptor the file descriptor, which the owner of this record must close
+ * @param family {@link SocketName#IPV4}, or {@link SocketName#IPV6} for a dual-stack socket
+ * @param address the bound address, with port 0 resolved
+ * @param tellsReceivers true if the kernel reports each packet's destination address; needed only on a wildcard address
  */
 record BoundSocket(int descriptor, int family, InetSocketAddress address, boolean tellsReceivers) {
     private static final Logger log = LoggerFactory.getLogger(BoundSocket.class);
@@ -70,7 +68,9 @@ record BoundSocket(int descriptor, int family, InetSocketAddress address, boolea
         return Libc.call(Libc.SOCKET, errors, family, Libc.SOCK_DGRAM_CLOEXEC, 0);
     }
 
-    /** Returns the port. */
+    /**
+ * Sets the socket options, binds, and returns the bound port.
+ */
     private static int bind(
             SegmentAllocator memory,
             MemorySegment errors,
@@ -96,7 +96,9 @@ record BoundSocket(int descriptor, int family, InetSocketAddress address, boolea
         return SocketName.port(name, 0);
     }
 
-    /** False where the kernel does not know of this: it then takes any address for a reply. */
+    /**
+ * Requests the destination address of each packet. Returns false if this is unsupported; the kernel then chooses the source address of responses.
+ */
     private static boolean askForReceivers(
             SegmentAllocator memory, MemorySegment errors, int descriptor, int family) {
         boolean isFour = family == SocketName.IPV4;
@@ -111,7 +113,9 @@ record BoundSocket(int descriptor, int family, InetSocketAddress address, boolea
         }
     }
 
-    /** A kernel that does not know of this, as that of a sandbox, is served all the same. */
+    /**
+ * Disables fragmentation, and tolerates kernels that lack the option, such as in a sandbox.
+ */
     void preferWhole() {
         try {
             allowPieces(false);
@@ -121,9 +125,8 @@ record BoundSocket(int descriptor, int family, InetSocketAddress address, boolea
     }
 
     /**
-     * Whether packets over IPv4 may be taken apart on their way. What fits goes whole: it cannot be
-     * mixed with forged pieces (RFC 9715 §3.1), and the kernel need not number it.
-     */
+ * Sets whether IPv4 packets may be fragmented. Unfragmented packets cannot be mixed with forged fragments (RFC 9715 §3.1), and save the kernel from generating an IP ID.
+ */
     void allowPieces(boolean allowed) throws SocketException {
         try (Arena arena = Arena.ofConfined()) {
             set(

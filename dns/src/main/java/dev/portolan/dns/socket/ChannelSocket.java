@@ -12,8 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 
 /**
- * One packet at a time, by the JDK: works everywhere. One that listens on all addresses of a
- * machine replies from the one that the kernel takes, which may not be the one that was asked.
+ * The portable {@link UdpSocket}, which uses a JDK channel and handles one packet at a time. On a wildcard address, the kernel chooses the source address of a response, which may differ from the queried address.
  */
 final class ChannelSocket implements UdpSocket {
     private static final Logger log = LoggerFactory.getLogger(ChannelSocket.class);
@@ -91,7 +90,7 @@ final class ChannelSocket implements UdpSocket {
 
     @Override
     public void flush() {
-        // A reply leaves at once.
+        // Responses are sent immediately.
     }
 
     @Override

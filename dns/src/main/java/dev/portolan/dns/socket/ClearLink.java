@@ -6,7 +6,9 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** Clear text over a channel that does not block. */
+/**
+ * An unencrypted {@link Link} on a non-blocking channel. Queues the bytes that the socket does not accept.
+ */
 public final class ClearLink implements Link {
     private final SocketChannel channel;
     private final Queue<ByteBuffer> unsent = new ArrayDeque<>();

@@ -15,11 +15,9 @@ import java.lang.ref.Reference;
 import java.util.Arrays;
 
 /**
- * The C library's calls for sockets, as Linux has them on 64 bits. Each takes a segment of {@link
- * #newErrors} first, which belongs to one thread at a time, and returns -1 where that holds an
- * error.
+ * Bindings for the libc socket functions on 64-bit Linux. Each call takes a segment from {@link #newErrors}, which threads must not use concurrently. A failed call returns -1 and stores {@code errno} in that segment.
  */
-@SuppressWarnings("restricted") // the process is started with leave to call native code
+@SuppressWarnings("restricted") // The JVM is started with native access enabled.
 final class Libc {
     static final int SOCK_DGRAM_CLOEXEC = 0x80002;
     static final int SOL_SOCKET = 1;
@@ -47,10 +45,8 @@ final class Libc {
             ERRORS.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
 
     /**
-     * Up to five arguments with a register each, of which a function reads as much as it wants. One
-     * shape for all functions is made ready in a tenth of the time that one for each takes, while a
-     * name server that starts is waited for.
-     */
+ * One signature for all functions: five register arguments, of which a function ignores those that it does not need. Linking it takes a tenth of the time that separate signatures would, which shortens startup.
+ */
     private static final FunctionDescriptor SHAPE =
             FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
@@ -63,7 +59,9 @@ final class Libc {
     private static final MethodHandle RECVMMSG = find("recvmmsg");
     private static final MethodHandle SENDMMSG = find("sendmmsg");
 
-    /** Made ready when something has gone wrong. */
+    /**
+ * A lazy holder, so that {@code strerror} is linked only after an error.
+ */
     private static final class Words {
         private static final MethodHandle STRERROR =
                 LINKER.downcallHandle(
@@ -80,7 +78,9 @@ final class Libc {
                 Linker.Option.captureCallState("errno"));
     }
 
-    /** Links all of these, by calls for a socket that there is not. */
+    /**
+ * Links the functions ahead of use, by calling them with an invalid descriptor.
+ */
     static void prepare() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment errors = newErrors(arena);
@@ -90,7 +90,9 @@ final class Libc {
         }
     }
 
-    /** Where a thread's calls say what went wrong. */
+    /**
+ * Allocates a segment that captures {@code errno}.
+ */
     static MemorySegment newErrors(Arena arena) {
         return arena.allocate(ERRORS);
     }
@@ -99,7 +101,9 @@ final class Libc {
         return errors.get(JAVA_INT, ERRNO);
     }
 
-    /** In words, as {@code Address already in use}. */
+    /**
+ * Returns the text for an {@code errno}, such as {@code Address already in use}.
+ */
     static String words(int error) {
         try {
             var text = (MemorySegment) Words.STRERROR.invokeExact(error);
@@ -110,10 +114,9 @@ final class Libc {
     }
 
     /**
-     * For the calls that are made seldom.
-     *
-     * @param arguments numbers, and addresses of memory that stays for as long as the call takes
-     */
+ * Calls a function outside the hot path.
+ * @param arguments integers, or addresses of memory that stays valid during the call
+ */
     static int call(MethodHandle function, MemorySegment errors, long... arguments) {
         long[] all = Arrays.copyOf(arguments, SHAPE.argumentLayouts().size());
         try {
@@ -153,7 +156,9 @@ final class Libc {
         }
     }
 
-    /** No such call throws anything but what says that it was called wrongly. */
+    /**
+ * Converts a failure of a downcall, which can only be a programming error.
+ */
     private static RuntimeException broken(Throwable e) {
         if (e instanceof Error error) {
             throw error;

@@ -4,26 +4,31 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The bytes of one connection, in clear text or through TLS. No call waits. For one thread at a
- * time.
+ * The non-blocking byte stream of one connection, in plaintext or over TLS. Not thread-safe.
  */
 public interface Link {
-    /** Room that {@link #read} needs in a buffer to take in whatever has come. */
+    /**
+ * The free space that {@link #read} needs in its destination buffer.
+ */
     int ROOM = 96 << 10;
 
     /**
-     * Adds what has come in to a buffer; 0 where that is nothing yet, -1 when no more will come.
-     */
+ * Appends the available bytes to a buffer. Returns their number, which may be 0, or -1 at the end of the stream.
+ */
     int read(ByteBuffer into) throws IOException;
 
-    /** Sends all of these bytes: what the client has no room for now, with {@link #flush}. */
+    /**
+ * Consumes all bytes. Any that the socket does not accept are queued for {@link #flush}.
+ */
     void write(ByteBuffer bytes) throws IOException;
 
     /**
-     * Sends what is left of earlier writes; false where the client has to fetch some of it first.
-     */
+ * Writes the queued bytes. Returns false if some remain because the socket is full.
+ */
     boolean flush() throws IOException;
 
-    /** Says good-bye where the protocol has a word for it, and releases what it holds. */
+    /**
+ * Sends {@code close_notify} on a TLS stream and releases resources. Does not close the channel.
+ */
     void end() throws IOException;
 }

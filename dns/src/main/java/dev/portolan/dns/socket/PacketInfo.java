@@ -6,24 +6,28 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 
 /**
- * Which of this machine's addresses a packet came to, as Linux tells it beside the packet ({@code
- * cmsghdr} with {@code in_pktinfo} or {@code in6_pktinfo}, RFC 3542 §6), and takes it for where a
- * reply is to come from: a client knows no reply from elsewhere.
+ * A codec for the Linux control message with a packet's local address: {@code cmsghdr} with {@code in_pktinfo} or {@code in6_pktinfo} (RFC 3542 §6). A response must use that address as its source, or the client discards it.
  */
 final class PacketInfo {
-    /** Bytes that the kernel wants to have for one; a multiple of 8. */
+    /**
+ * The buffer size for one control message, in bytes; a multiple of 8.
+ */
     static final int SIZE = 40;
 
     private static final int LEVEL = 8;
     private static final int TYPE = 12;
 
-    /** {@code in_pktinfo}: an interface, the address of ours, the one in the packet's header. */
+    /**
+ * The offsets for {@code in_pktinfo}: interface index, local address, header destination address.
+ */
     private static final int INTERFACE_4 = 16;
 
     private static final int ADDRESS_4 = 20;
     private static final int LENGTH_4 = 28;
 
-    /** {@code in6_pktinfo}: the address, an interface. */
+    /**
+ * The offsets for {@code in6_pktinfo}: address, interface index.
+ */
     private static final int ADDRESS_6 = 16;
 
     private static final int INTERFACE_6 = 32;
@@ -32,13 +36,11 @@ final class PacketInfo {
     private PacketInfo() {}
 
     /**
-     * Leaves it to the machine's routes where the reply goes out: not always where the question
-     * came in. An address that is known on one link alone keeps its link.
-     *
-     * @param at where it begins
-     * @param family of the socket
-     * @return the length, which is less than what the kernel gave: for more it allocates memory
-     */
+ * Adapts a received control message for the response. Clears the interface index so that the routing table picks the interface, except for an IPv6 link-local address.
+ * @param at the offset of the message
+ * @param family the socket's address family
+ * @return the length without padding; a longer message would make the kernel allocate memory
+ */
     static int forReply(MemorySegment info, long at, int family) {
         if (family == SocketName.IPV4) {
             info.set(ValueLayout.JAVA_INT, at + INTERFACE_4, 0);
@@ -50,16 +52,18 @@ final class PacketInfo {
         return LENGTH_6;
     }
 
-    /** Whether its address is in fe80::/10. */
+    /**
+ * Returns true if the address is in fe80::/10.
+ */
     private static boolean isOfOneLink(MemorySegment info, long at) {
         return info.get(ValueLayout.JAVA_BYTE, at + ADDRESS_6) == (byte) 0xfe
                 && (info.get(ValueLayout.JAVA_BYTE, at + ADDRESS_6 + 1) & 0xc0) == 0x80;
     }
 
     /**
-     * @param at where it begins
-     * @param family of the socket
-     */
+ * Returns the local address in a control message.
+ * @param family the socket's address family
+ */
     static InetAddress read(MemorySegment info, long at, int family) {
         if (family == SocketName.IPV4) {
             return SocketName.readAddress(info, at + ADDRESS_4, family, 0);
@@ -69,9 +73,10 @@ final class PacketInfo {
     }
 
     /**
-     * @param family of the socket
-     * @return the length
-     */
+ * Writes a control message that sets the source address.
+ * @param family the socket's address family
+ * @return the length in bytes
+ */
     static int write(MemorySegment to, InetAddress address, int family) {
         boolean isFour = family == SocketName.IPV4;
         to.asSlice(0, SIZE).fill((byte) 0);

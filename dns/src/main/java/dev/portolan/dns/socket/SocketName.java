@@ -10,11 +10,12 @@ import java.net.UnknownHostException;
 import java.nio.ByteOrder;
 
 /**
- * Addresses as Linux has them in memory: {@code sockaddr_in} and {@code sockaddr_in6}. A socket for
- * IPv6 has IPv4 addresses mapped into it (RFC 4291 §2.5.5.2).
+ * A codec for Linux's {@code sockaddr_in} and {@code sockaddr_in6}. An IPv6 socket represents IPv4 peers as IPv4-mapped addresses (RFC 4291 §2.5.5.2).
  */
 final class SocketName {
-    /** Bytes that one takes at most; a multiple of 8. */
+    /**
+ * The buffer size for either structure, in bytes; a multiple of 8.
+ */
     static final int SIZE = 32;
 
     static final int IPV4 = 2;
@@ -35,9 +36,10 @@ final class SocketName {
     private SocketName() {}
 
     /**
-     * @param family of the socket
-     * @return the length
-     */
+ * Writes a socket address.
+ * @param family the socket's address family
+ * @return the length in bytes
+ */
     static int write(MemorySegment to, InetSocketAddress name, int family) {
         to.asSlice(0, SIZE).fill((byte) 0);
         to.set(ValueLayout.JAVA_SHORT, 0, (short) family);
@@ -54,9 +56,9 @@ final class SocketName {
     }
 
     /**
-     * @param at where it begins, in memory that holds zeros
-     * @param family of the socket
-     */
+ * Writes an IP address into zeroed memory.
+ * @param family the socket's address family
+ */
     static void writeAddress(MemorySegment to, long at, InetAddress address, int family) {
         byte[] bytes = address.getAddress();
         long start = family == IPV4 ? at : at + BYTES_6 - bytes.length;
@@ -67,8 +69,8 @@ final class SocketName {
     }
 
     /**
-     * @param at where it begins
-     */
+ * Reads a socket address of either family.
+ */
     static InetSocketAddress read(MemorySegment from, long at) {
         InetAddress address =
                 from.get(ValueLayout.JAVA_SHORT, at) == IPV4
@@ -82,10 +84,10 @@ final class SocketName {
     }
 
     /**
-     * @param at where it begins
-     * @param family of the socket
-     * @param link that it is known on; 0 for all
-     */
+ * Reads an IP address.
+ * @param family the socket's address family
+ * @param link the IPv6 scope ID; 0 for none
+ */
     static InetAddress readAddress(MemorySegment from, long at, int family, int link) {
         byte[] bytes = new byte[family == IPV4 ? BYTES_4 : BYTES_6];
         MemorySegment.copy(from, ValueLayout.JAVA_BYTE, at, bytes, 0, bytes.length);
@@ -102,7 +104,7 @@ final class SocketName {
                     ? InetAddress.getByAddress(bytes)
                     : Inet6Address.getByAddress(null, bytes, scope);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("an address of " + bytes.length + " bytes", e);
+            throw new IllegalStateException("invalid IP address length: " + bytes.length + " bytes", e);
         }
     }
 }

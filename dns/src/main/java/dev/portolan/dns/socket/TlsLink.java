@@ -11,8 +11,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS on another link. The handshake goes on with each {@link #read}; what it has to compute is
- * computed there. What is written together is in as few records as it fits into.
+ * A TLS layer over another {@link Link}. Each {@link #read} advances the handshake and runs its computations on the calling thread. Each write uses as few TLS records as possible.
  */
 public final class TlsLink implements Link {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -21,10 +20,14 @@ public final class TlsLink implements Link {
     private final SSLEngine engine;
     private final Buffers buffers;
 
-    /** A record of which the end has not come in yet. */
+    /**
+ * The start of a TLS record that is not yet fully received.
+ */
     private ByteBuffer rest = NOTHING;
 
-    /** Room for records, for all links of one thread. */
+    /**
+ * Scratch buffers for TLS records, shared by all streams of one thread.
+ */
     public static final class Buffers {
         private static final int SIZE = 64 << 10;
 
@@ -33,21 +36,22 @@ public final class TlsLink implements Link {
     }
 
     /**
-     * @param engine which nobody else uses; released at the end where it is counted
-     */
+ * Creates a stream that owns the engine. A reference-counted engine is released on shutdown.
+ */
     public TlsLink(Link wire, SSLEngine engine, Buffers buffers) {
         this.wire = wire;
         this.engine = engine;
         this.buffers = buffers;
     }
 
-    /** Begins the handshake, on the client's side. */
+    /**
+ * Starts the handshake as a client.
+ */
     public void greet() throws IOException {
         engine.beginHandshake();
         goOn(engine.getHandshakeStatus());
     }
 
-    /** Whether the handshake is done. */
     public boolean isReady() {
         return engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING;
     }
@@ -59,28 +63,32 @@ public final class TlsLink implements Link {
         int count = wire.read(in);
         in.flip();
         while (unwrap(in, into)) {
-            // the next record
+            // Continue with the next record.
         }
         rest = in.hasRemaining() ? ByteBuffer.allocate(in.remaining()).put(in).flip() : NOTHING;
         int read = into.position() - before;
         return read == 0 && (count < 0 || engine.isInboundDone()) ? -1 : read;
     }
 
-    /** Takes a record in; false when there is no further one. */
+    /**
+ * Decrypts one record. Returns false if there is nothing more to process.
+ */
     private boolean unwrap(ByteBuffer in, ByteBuffer into) throws IOException {
         SSLEngineResult result = engine.unwrap(in, into);
         goOn(result.getHandshakeStatus());
         boolean isMoving = result.bytesConsumed() > 0 || result.bytesProduced() > 0;
         return switch (result.getStatus()) {
-            // BoringSSL looks at the end of a handshake when it is called again.
+            // BoringSSL needs one more call to complete the handshake.
             case OK -> isMoving && (in.hasRemaining() || !isReady());
             case BUFFER_UNDERFLOW, CLOSED -> false;
             case BUFFER_OVERFLOW ->
-                    throw new SSLException("a record of more than " + into.remaining() + " bytes");
+                    throw new SSLException("a TLS record exceeds the " + into.remaining() + " free bytes of the read buffer");
         };
     }
 
-    /** Does what the handshake needs from this side. */
+    /**
+ * Runs the handshake until it completes or needs input from the peer.
+ */
     private void goOn(HandshakeStatus first) throws IOException {
         HandshakeStatus status = first;
         while (true) {
@@ -98,7 +106,7 @@ public final class TlsLink implements Link {
                     }
                     status = result.getHandshakeStatus();
                 }
-                // A server may have tickets to send after it.
+                // A server may still have session tickets to send.
                 case FINISHED -> status = engine.getHandshakeStatus();
                 case NEED_UNWRAP, NEED_UNWRAP_AGAIN, NOT_HANDSHAKING -> {
                     return;
@@ -125,7 +133,7 @@ public final class TlsLink implements Link {
             }
             SSLEngineResult result = engine.wrap(bytes, out);
             if (result.bytesProduced() == 0) {
-                throw new SSLException("nothing can be sent now: " + result);
+                throw new SSLException("the TLS engine produced no output: " + result);
             }
         }
         wire.write(out.flip());

@@ -7,26 +7,31 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A UDP socket that takes packets in and sends the replies to them in batches: on Linux one call of
- * the kernel for many packets, elsewhere one for each. Several sockets may share an address; the
- * kernel spreads clients among them. All methods but {@link #send} and {@link #close} belong to one
- * thread.
+ * A UDP socket that receives packets and sends responses in batches. On Linux, one system call handles a batch; elsewhere, one packet. Several sockets may share an address, and the kernel distributes clients among them.
+ * 
+ * <p>Only {@link #send} and {@link #close} are thread-safe.
  */
 public interface UdpSocket extends AutoCloseable {
-    /** The most that is taken in of one packet, in bytes; the rest of a longer one is lost. */
+    /**
+ * The maximum size of a received packet. Longer packets are truncated.
+ */
     int MAX_PACKET = 4096;
 
-    /** The most packets that are taken in at once. */
+    /**
+ * The maximum number of packets per batch.
+ */
     int BATCH = 64;
 
-    /** Asked of the kernel for packets that wait, in bytes. */
+    /**
+ * The requested SO_RCVBUF.
+ */
     int KERNEL_BUFFER = 4 << 20;
 
     /**
-     * @param address to listen on; a port of 0 for any that is free, and a wildcard for IPv4 and
-     *     IPv6
-     * @throws IOException when the address cannot be bound
-     */
+ * Binds a socket.
+ * @param address the listen address; port 0 picks a free port, and a wildcard covers IPv4 and IPv6
+ * @throws IOException if the address cannot be bound
+ */
     static UdpSocket open(InetSocketAddress address) throws IOException {
         return hasBatches()
                 ? new BatchSocket(BoundSocket.open(address))
@@ -34,16 +39,17 @@ public interface UdpSocket extends AutoCloseable {
     }
 
     /**
-     * Makes ready what all sockets need, which takes the first one a twentieth of a second: for a
-     * thread that does so while others do something else. Opens none.
-     */
+ * Links the native functions without opening a socket. Call this on a background thread at startup to save the first socket about 50 ms.
+ */
     static void prepare() {
         if (hasBatches()) {
             Libc.prepare();
         }
     }
 
-    /** Whether this machine has the calls for many packets, and this process may make them. */
+    /**
+ * Returns true if the platform has {@code recvmmsg} and native access is enabled.
+ */
     private static boolean hasBatches() {
         return System.getProperty("os.name").equals("Linux")
                 && Set.of("amd64", "aarch64")
@@ -51,55 +57,57 @@ public interface UdpSocket extends AutoCloseable {
                 && UdpSocket.class.getModule().isNativeAccessEnabled();
     }
 
-    /** Where it listens. */
+    /**
+ * Returns the bound address.
+ */
     InetSocketAddress address();
 
     /**
-     * Takes in what has come, up to {@link #BATCH} packets; the packets before it are gone.
-     *
-     * @param wait whether to wait for a first packet
-     * @return how many packets there are; 0 only where none was waited for
-     * @throws IOException when the socket is closed or fails
-     */
+ * Receives up to {@link #BATCH} packets, which replace the previous batch.
+ * @param wait true to block until the first packet arrives
+ * @return the number of packets; 0 only if {@code wait} is false
+ * @throws IOException if the socket is closed or fails
+ */
     int receive(boolean wait) throws IOException;
 
     /**
-     * Copies a packet.
-     *
-     * @param packet its place in the batch, from 0
-     * @param into an array of {@link #MAX_PACKET} bytes
-     * @return its length
-     */
+ * Copies a packet.
+ * @param packet the 0-based index in the batch
+ * @param into an array of {@link #MAX_PACKET} bytes
+ * @return the length of the packet
+ */
     int read(int packet, byte[] into);
 
-    /** Who sent a packet. */
+    /**
+ * Returns the source address of a packet.
+ */
     InetSocketAddress sender(int packet);
 
     /**
-     * Which address of this machine a packet came to, which is where a reply has to come from; a
-     * wildcard where the kernel does not tell.
-     */
+ * Returns the destination address of a packet, which the response must use as its source. Returns the bound address, possibly a wildcard, if the kernel does not report it.
+ */
     InetAddress receiver(int packet);
 
     /**
-     * Replies to a packet that has been read, once. The reply leaves with {@link #flush} at the
-     * latest; one that cannot be sent is lost, as on the way.
-     */
+ * Queues the response to a packet until {@link #flush} at the latest. Call this at most once per packet, after reading it. A response that cannot be sent is dropped.
+ */
     void reply(int packet, byte[] bytes, int length) throws IOException;
 
-    /** Sends all replies that have not left yet. */
+    /**
+ * Sends all queued responses.
+ */
     void flush() throws IOException;
 
     /**
-     * Sends a packet at once. For any thread.
-     *
-     * @param from an address of this machine that the socket listens on; a wildcard for whichever
-     *     the kernel takes
-     * @throws IOException when it cannot be sent to there, or the socket is closed
-     */
+ * Sends a packet immediately. Thread-safe.
+ * @param from a local address of this socket, or a wildcard to let the kernel choose
+ * @throws IOException if sending fails or the socket is closed
+ */
     void send(byte[] bytes, int length, InetAddress from, InetSocketAddress to) throws IOException;
 
-    /** Closes at once; whoever waits in {@link #receive} gets an exception. For any thread. */
+    /**
+ * Closes the socket. A thread blocked in {@link #receive} gets an exception. Thread-safe.
+ */
     @Override
     void close() throws IOException;
 }

@@ -1,6 +1,5 @@
 /**
- * UDP sockets that take packets in and send replies in batches, and the bytes of TCP and TLS
- * connections, which nobody has to wait for.
+ * Low-level I/O for the DNS server: UDP sockets that receive and send in batches, and non-blocking TCP and TLS streams.
  */
 @NullMarked
 package dev.portolan.dns.socket;

@@ -4,21 +4,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A value with parts that have names, which a template reads as {@code .Name}. Parts are strings,
- * {@link Long}, {@link Double}, {@link Boolean}, lists, maps by strings, further {@link Fields}, or
- * a {@link Method}.
+ * The equivalent of a Go struct: an object whose fields a template reads as {@code .Name}. A field is a string, {@link Long}, {@link Double}, {@link Boolean}, list, map with string keys, nested {@link Fields}, or {@link Method}.
  */
 @FunctionalInterface
 public interface Fields {
-    /** Empty where there is no such part, which is an error and not an empty text. */
+    /**
+ * Returns the field's value, or empty if there is no such field, which makes the template fail.
+ */
     Optional<Object> field(String name);
 
-    /** A part that takes arguments. */
+    /**
+ * A field that is called with arguments.
+ */
     @FunctionalInterface
     interface Method {
         /**
-         * @throws TemplateException when it takes no such arguments
-         */
+ * Calls the method.
+ * @throws TemplateException if the arguments are invalid
+ */
         Object call(List<Object> arguments);
     }
 }

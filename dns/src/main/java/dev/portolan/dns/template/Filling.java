@@ -8,9 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One filling in of a template. For one thread. */
+/**
+ * The interpreter for one execution of a Go template, with its output and variable stack. Not thread-safe.
+ */
 final class Filling {
-    /** More rounds than this fill no record. */
+    /**
+ * The limit for ranging over an integer. A DNS record cannot hold more bytes than this.
+ */
     private static final int MOST_ROUNDS = 0xffff;
 
     private record Variable(String name, Object value) {}
@@ -72,7 +76,9 @@ final class Filling {
         });
     }
 
-    /** By index, or by key in its order. */
+    /**
+ * Returns the elements to iterate over, sorted by index or key.
+ */
     private static Map<Object, Object> elements(Object value) {
         Map<Object, Object> elements = new TreeMap<>();
         switch (value) {
@@ -81,19 +87,21 @@ final class Filling {
             case Map<?, ?> map -> elements.putAll(map);
             case Long count -> {
                 if (count > MOST_ROUNDS) {
-                    throw new TemplateException("range over " + count);
+                    throw new TemplateException("range over " + count + " exceeds the limit of " + MOST_ROUNDS);
                 }
                 for (long i = 0; i < count; i++) {
                     elements.put(i, i);
                 }
             }
             case Nil nil -> {}
-            default -> throw new TemplateException("range over what has no elements");
+            default -> throw new TemplateException("range expects a list, map or integer");
         }
         return elements;
     }
 
-    /** The value, after it has been kept in a variable where the pipeline has one. */
+    /**
+ * Evaluates a pipeline, assigns the result to its variable if it has one, and returns the result.
+ */
     private Object kept(Pipeline pipeline, Object dot) {
         Object value = value(pipeline, dot);
         keep(pipeline, List.of(value));
@@ -115,7 +123,9 @@ final class Filling {
         variables.subList(outer, variables.size()).clear();
     }
 
-    /** The innermost one of this name; the reader has seen to it that there is one. */
+    /**
+ * Returns the stack index of the innermost variable with this name. The parser has checked that it is declared.
+ */
     private int indexOf(String name) {
         for (int i = variables.size() - 1; i > 0; i--) {
             if (variables.get(i).name().equals(name)) {
@@ -143,12 +153,14 @@ final class Filling {
             return method.call(arguments);
         }
         if (!arguments.isEmpty()) {
-            throw new TemplateException("a value that takes no arguments has some");
+            throw new TemplateException("cannot pass arguments to a non-function");
         }
         return value;
     }
 
-    /** What a function gets; each is worked out when it is asked for. */
+    /**
+ * The arguments of a call. They are evaluated lazily, so that {@code and} and {@code or} can short-circuit.
+ */
     final class Arguments {
         private final Pipeline.Command command;
         private final Optional<Object> piped;
@@ -210,13 +222,15 @@ final class Filling {
         return switch (value) {
             case Fields fields ->
                     fields.field(name)
-                            .orElseThrow(() -> new TemplateException("there is no ." + name));
+                            .orElseThrow(() -> new TemplateException("unknown field ." + name));
             case Map<?, ?> map -> Optional.<Object>ofNullable(map.get(name)).orElse(Nil.NIL);
-            default -> throw new TemplateException("there is no ." + name + " in a plain value");
+            default -> throw new TemplateException("cannot read field ." + name + " of a value without fields");
         };
     }
 
-    /** Everything but false, zero, nothing and what is empty. */
+    /**
+ * Applies Go's definition of truth: everything except false, zero, nil and empty values.
+ */
     static boolean isTrue(Object value) {
         return switch (value) {
             case Boolean truth -> truth;

@@ -12,9 +12,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 
-/** The functions that a template may call. Immutable. */
+/**
+ * The functions that a Go template may call. Immutable.
+ */
 public final class Functions {
-    /** Those of Go that are about text; of {@code html}, {@code js} and calls there are none. */
+    /**
+ * Go's predefined functions, except {@code call} and escaping functions such as {@code html} and {@code js}.
+ */
     public static final Functions COMMON =
             new Functions(
                     Map.ofEntries(
@@ -40,17 +44,18 @@ public final class Functions {
         this.bodies = Map.copyOf(bodies);
     }
 
-    /** Works out a value. */
+    /**
+ * The implementation of a function.
+ */
     @FunctionalInterface
     interface Body {
         Object call(Filling.Arguments arguments);
     }
 
     /**
-     * These and one more.
-     *
-     * @param body gets all arguments; throws {@link TemplateException} where it has no value
-     */
+ * Returns a copy with an additional function.
+ * @param body receives the evaluated arguments, and throws {@link TemplateException} if they are invalid
+ */
     public Functions and(String name, Function<List<Object>, Object> body) {
         Map<String, Body> more = new HashMap<>(bodies);
         more.put(name, arguments -> body.apply(arguments.all()));
@@ -61,7 +66,9 @@ public final class Functions {
         return Optional.ofNullable(bodies.get(name));
     }
 
-    /** The first argument that is as true as wanted, or the last one; those after it are let be. */
+    /**
+ * Returns the first argument with the given truth value, or else the last one. Later arguments are not evaluated.
+ */
     private static Object firstThat(Filling.Arguments arguments, boolean wanted) {
         Object value = Nil.NIL;
         for (int i = 0; i < arguments.count(); i++) {
@@ -75,7 +82,7 @@ public final class Functions {
 
     private static Object only(Filling.Arguments arguments) {
         if (arguments.count() != 1) {
-            throw new TemplateException("one argument is needed, not " + arguments.count());
+            throw new TemplateException("expected 1 argument, got " + arguments.count());
         }
         return arguments.get(0);
     }
@@ -85,14 +92,16 @@ public final class Functions {
             case String text -> (long) text.length();
             case List<?> list -> (long) list.size();
             case Map<?, ?> map -> (long) map.size();
-            default -> throw new TemplateException("len of what has no length");
+            default -> throw new TemplateException("len expects a string, list or map");
         };
     }
 
-    /** {@code index .Match 1}; a key that a map does not have gives an empty string. */
+    /**
+ * Implements {@code index}, as in {@code index .Match 1}. A missing map key yields an empty string.
+ */
     private static Object index(List<Object> arguments) {
         if (arguments.isEmpty()) {
-            throw new TemplateException("index needs a value");
+            throw new TemplateException("index expects at least 1 argument");
         }
         Object value = arguments.getFirst();
         for (Object key : arguments.subList(1, arguments.size())) {
@@ -101,7 +110,7 @@ public final class Functions {
                         case List<?> list -> list.get(position(key, list.size() - 1));
                         case String text -> (long) text.charAt(position(key, text.length() - 1));
                         case Map<?, ?> map -> Optional.<Object>ofNullable(map.get(key)).orElse("");
-                        default -> throw new TemplateException("index of what has no elements");
+                        default -> throw new TemplateException("index expects a string, list or map");
                     };
         }
         return value;
@@ -113,12 +122,12 @@ public final class Functions {
         int from = arguments.size() > 1 ? position(arguments.get(1), size) : 0;
         int to = arguments.size() > 2 ? position(arguments.get(2), size) : size;
         if (from > to) {
-            throw new TemplateException("slice from " + from + " to " + to);
+            throw new TemplateException("invalid slice index: " + from + " > " + to);
         }
         return switch (value) {
             case String text -> text.substring(from, to);
             case List<?> list -> list.subList(from, to);
-            default -> throw new TemplateException("slice of what has no order");
+            default -> throw new TemplateException("slice expects a string or list");
         };
     }
 
@@ -131,7 +140,7 @@ public final class Functions {
 
     private static Object equalsAny(Filling.Arguments arguments) {
         if (arguments.count() < 2) {
-            throw new TemplateException("eq needs something to compare with");
+            throw new TemplateException("eq expects at least 2 arguments");
         }
         Object value = arguments.get(0);
         for (int i = 1; i < arguments.count(); i++) {
@@ -154,7 +163,7 @@ public final class Functions {
 
     private static Object compares(Filling.Arguments arguments, IntPredicate wanted) {
         if (arguments.count() != 2) {
-            throw new TemplateException("two values are compared, not " + arguments.count());
+            throw new TemplateException("a comparison expects 2 arguments, got " + arguments.count());
         }
         Object left = arguments.get(0);
         Object right = arguments.get(1);

@@ -9,9 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Writes values as Go's templates and its package {@code fmt} do. */
+/**
+ * Implements the template functions {@code print}, {@code println} and {@code printf} like Go's {@code fmt} package.
+ */
 final class GoFormat {
-    /** No record is longer. */
+    /**
+ * The limit on width and precision. A DNS record cannot be longer.
+ */
     private static final int WIDEST = 0xffff;
 
     private final String format;
@@ -25,12 +29,16 @@ final class GoFormat {
         this.values = values;
     }
 
-    /** As an action writes it. */
+    /**
+ * Formats the value of an action, printing nil as Go templates do.
+ */
     static String written(Object value) {
         return value == Nil.NIL ? "<no value>" : GoText.of(value);
     }
 
-    /** With spaces between two values that are no strings. */
+    /**
+ * Concatenates the values, with a space between two neighbors if neither is a string.
+ */
     static String print(List<Object> values) {
         var text = new StringBuilder();
         for (int i = 0; i < values.size(); i++) {
@@ -48,10 +56,12 @@ final class GoFormat {
         return values.stream().map(GoText::of).collect(Collectors.joining(" ", "", "\n"));
     }
 
-    /** {@code printf}: a format and its values. A value that does not fit is written as one. */
+    /**
+ * Formats the remaining arguments according to the first. As in Go, a mismatched verb produces text such as {@code %!d(string=a)}.
+ */
     static String format(List<Object> arguments) {
         if (arguments.isEmpty() || !(arguments.getFirst() instanceof String format)) {
-            throw new TemplateException("printf needs a format");
+            throw new TemplateException("printf expects a format string");
         }
         return new GoFormat(format, arguments).format();
     }

@@ -5,7 +5,9 @@ import dev.portolan.dns.expression.Nil;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a template into texts and actions, and actions into words. */
+/**
+ * Splits a Go template into literal text and actions, and each action into tokens.
+ */
 final class Lexer {
     private static final String OPEN = "{{";
     private static final String CLOSE = "}}";
@@ -46,7 +48,9 @@ final class Lexer {
         }
     }
 
-    /** True where the white space after it is to be left out. */
+    /**
+ * Scans an action. Returns true if it ends with a trim marker, which removes the white space that follows.
+ */
     private boolean action(int open) {
         List<Word> words = new ArrayList<>();
         boolean comment = comment(open);
@@ -64,7 +68,7 @@ final class Lexer {
                 return trims;
             }
             if (at >= text.length() || comment) {
-                throw new TemplateException("an action without its end", text, open);
+                throw new TemplateException("unclosed action", text, open);
             }
             words.add(word(at == before && !words.isEmpty()));
         }
@@ -80,7 +84,7 @@ final class Lexer {
         }
         int end = text.indexOf("*/", start + 2);
         if (end < 0) {
-            throw new TemplateException("a comment without its end", text, open);
+            throw new TemplateException("unclosed comment", text, open);
         }
         at = end + 2;
         return true;
@@ -151,7 +155,9 @@ final class Lexer {
         }
     }
 
-    /** A string, or a character, which is its number. */
+    /**
+ * Scans a string literal, or a character literal, whose value is its code point.
+ */
     private Object quoted(char quote) {
         int start = at++;
         var value = new StringBuilder();
@@ -160,14 +166,14 @@ final class Lexer {
             value.append(c == '\\' && quote != '`' ? escaped() : c);
         }
         if (at >= text.length()) {
-            throw new TemplateException("a string without its end", text, start);
+            throw new TemplateException("unterminated string", text, start);
         }
         at++;
         if (quote != '\'') {
             return value.toString();
         }
         if (value.codePointCount(0, value.length()) != 1) {
-            throw new TemplateException("not one character between '", text, start);
+            throw new TemplateException("a character literal must contain exactly one character", text, start);
         }
         return (long) value.codePointAt(0);
     }

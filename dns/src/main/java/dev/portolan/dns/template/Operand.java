@@ -2,20 +2,30 @@ package dev.portolan.dns.template;
 
 import java.util.List;
 
-/** What an action speaks of. */
+/**
+ * An operand of a command in a Go template pipeline.
+ */
 sealed interface Operand {
     record Constant(Object value) implements Operand {}
 
-    /** {@code .}: what the template is filled in with, or the element at hand. */
+    /**
+ * The cursor {@code .}: the template's data, or the current value inside {@code range} and {@code with}.
+ */
     record Dot() implements Operand {}
 
-    /** {@code $name}; the one without a name is what the template is filled in with. */
+    /**
+ * A variable, {@code $name}. The empty name stands for {@code $}, the template's data.
+ */
     record Variable(String name) implements Operand {}
 
-    /** A function by its name. */
+    /**
+ * A function, resolved at parse time.
+ */
     record Function(Functions.Body body) implements Operand {}
 
-    /** Parts of parts: {@code .Question.Name}. */
+    /**
+ * A sequence of field accesses, such as {@code .Question.Name}.
+ */
     record Chain(Operand start, List<String> fields) implements Operand {}
 
     record Group(Pipeline pipeline) implements Operand {}

@@ -5,9 +5,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Makes steps of a template's pieces. */
+/**
+ * A recursive-descent parser that builds the syntax tree of a Go template.
+ */
 final class Parser {
-    /** Words of Go's templates that a single line has no use for. */
+    /**
+ * Keywords of Go templates that a single-line record does not need.
+ */
     private static final Set<String> UNAVAILABLE =
             Set.of("define", "template", "block", "break", "continue");
 
@@ -33,7 +37,9 @@ final class Parser {
         return steps;
     }
 
-    /** All up to an {@code end} or {@code else} that is not one of theirs. */
+    /**
+ * Parses nodes up to the end of input, or the {@code end} or {@code else} of the enclosing block.
+ */
     private List<Step> steps() {
         List<Step> steps = new ArrayList<>();
         while (at < pieces.size()) {
@@ -67,8 +73,9 @@ final class Parser {
     }
 
     /**
-     * @param start where the outermost of these begins, whose {@code end} ends all of them
-     */
+ * Parses an {@code if}, {@code with} or {@code range} block.
+ * @param start the first action of an {@code else if} chain, whose branches share one {@code end}
+ */
     private Step choice(String keyword, Piece.Action action, Piece.Action start) {
         int first = action.keyword().equals("else") ? 2 : 1;
         Set<String> outer = Set.copyOf(variables);
@@ -116,12 +123,12 @@ final class Parser {
     private Pipeline pipeline(Piece.Action action, int first) {
         Pipeline pipeline = new PipelineReader(action, first, functions, variables, text).read();
         if (pipeline.variables().size() > 1 && !action.keyword().equals("range")) {
-            throw new TemplateException("two variables for one value", text, action.at());
+            throw new TemplateException("only range can declare two variables", text, action.at());
         }
         return pipeline;
     }
 
     private TemplateException unexpected(Piece.Action action, int word) {
-        return new TemplateException("unexpected word", text, action.words().get(word).at());
+        return new TemplateException("unexpected token", text, action.words().get(word).at());
     }
 }

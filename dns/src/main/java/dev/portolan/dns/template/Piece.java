@@ -2,18 +2,23 @@ package dev.portolan.dns.template;
 
 import java.util.List;
 
-/** A part of a template, before it is understood. */
+/**
+ * A segment of a Go template as the lexer produces it: literal text or a tokenized action.
+ */
 sealed interface Piece {
-    /** What is copied. */
+    /**
+ * Text that is copied to the output.
+ */
     record Text(String text) implements Piece {}
 
     /**
-     * What stands between braces.
-     *
-     * @param at where it begins, from 0
-     */
+ * The tokens between double braces.
+ * @param at the zero-based offset of the opening braces
+ */
     record Action(List<Word> words, int at) implements Piece {
-        /** Its first word, where that is a name. */
+        /**
+ * Returns the first token if it is an identifier, and otherwise an empty string.
+ */
         String keyword() {
             return !words.isEmpty() && words.getFirst().type() == Word.Type.NAME
                     ? words.getFirst().text()

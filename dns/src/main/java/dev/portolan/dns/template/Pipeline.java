@@ -3,10 +3,9 @@ package dev.portolan.dns.template;
 import java.util.List;
 
 /**
- * Commands of which each gets the value of the one before it as its last argument.
- *
- * @param variables that get the value; of a range there may be two
- * @param declares whether the variables are new
+ * A Go template pipeline, in which each command receives the result of the previous one as its last argument.
+ * @param variables the variables that are assigned the result; {@code range} allows two
+ * @param declares true for {@code :=}, false for {@code =}
  */
 record Pipeline(List<String> variables, boolean declares, List<Command> commands) {
     /** A value, or a call with arguments. */

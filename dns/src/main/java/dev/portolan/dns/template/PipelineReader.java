@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Reads what an action does from its words. */
+/**
+ * Parses the tokens of a Go template action into a pipeline.
+ */
 final class PipelineReader {
     private final Piece.Action action;
     private final List<Word> words;
@@ -14,9 +16,10 @@ final class PipelineReader {
     private int at;
 
     /**
-     * @param first the word to begin with
-     * @param variables those that there are at this place; new ones are added
-     */
+ * Creates a parser for one action.
+ * @param first the index of the first token after any keywords
+ * @param variables the variables in scope; the parser adds newly declared ones
+ */
     PipelineReader(
             Piece.Action action,
             int first,
@@ -55,7 +58,9 @@ final class PipelineReader {
         return new Pipeline(targets, declares, List.copyOf(commands));
     }
 
-    /** {@code $x :=}, {@code $x =}, or {@code $i, $x :=}; none of these leaves the place alone. */
+    /**
+ * Parses {@code $x :=}, {@code $x =} or {@code $i, $x :=}. Consumes nothing if there is no assignment.
+ */
     private List<String> targets() {
         int start = at;
         List<String> targets = new ArrayList<>();
@@ -82,14 +87,14 @@ final class PipelineReader {
                 && !(operand instanceof Operand.Function)
                 && !(operand instanceof Operand.Chain)) {
             throw new TemplateException(
-                    "a value that takes no arguments has some", text, action.at());
+                    "cannot pass arguments to a non-function", text, action.at());
         }
         return new Pipeline.Command(operand, List.copyOf(arguments));
     }
 
     private Operand operand() {
         if (at >= words.size()) {
-            throw new TemplateException("a value is missing", text, action.at());
+            throw new TemplateException("missing value", text, action.at());
         }
         Word word = words.get(at);
         at++;
@@ -131,7 +136,7 @@ final class PipelineReader {
         }
         Pipeline inner = pipeline();
         if (!skip(")")) {
-            throw new TemplateException("a parenthesis without its end", text, sign.at());
+            throw new TemplateException("unclosed parenthesis", text, sign.at());
         }
         return new Operand.Group(inner);
     }

@@ -3,7 +3,9 @@ package dev.portolan.dns.template;
 import java.util.List;
 import java.util.Optional;
 
-/** A template that has been read. Immutable; filled in by many threads at once. */
+/**
+ * A parsed template in the syntax of Go's {@code text/template}. Immutable and thread-safe.
+ */
 public final class Template {
     private final String text;
     private final List<Step> steps;
@@ -14,13 +16,16 @@ public final class Template {
     }
 
     /**
-     * @throws TemplateException naming the place of what is wrong
-     */
+ * Parses a template.
+ * @throws TemplateException with the position of a syntax error or unknown name
+ */
     public static Template compile(String text, Functions functions) {
         return new Template(text, Parser.parse(text, functions));
     }
 
-    /** The text, where it is the same for all. */
+    /**
+ * Returns the output if the template consists only of literal text.
+ */
     public Optional<String> constant() {
         return steps.stream().allMatch(Step.Text.class::isInstance)
                 ? Optional.of(fill(name -> Optional.empty()))
@@ -28,13 +33,16 @@ public final class Template {
     }
 
     /**
-     * @throws TemplateException where there is no text for this
-     */
+ * Returns the output for the given data.
+ * @throws TemplateException if execution fails, for example on an unknown field
+ */
     public String fill(Fields data) {
         return new Filling(data).fill(steps);
     }
 
-    /** As it was written. */
+    /**
+ * Returns the source text.
+ */
     @Override
     public String toString() {
         return text;

@@ -1,12 +1,11 @@
 package dev.portolan.dns.template;
 
 /**
- * A word of an action.
- *
- * @param text a name, without the dot or the dollar sign before it; a sign
- * @param value of a literal
- * @param joined whether it follows the word before it without a space, as fields of fields do
- * @param at where it begins in the template, from 0
+ * A lexical token inside a Go template action.
+ * @param text a symbol, or a name without its leading dot or dollar sign
+ * @param value the parsed value of a literal
+ * @param joined whether no white space precedes the token, as with the second field of {@code .A.B}
+ * @param at the zero-based offset in the template
  */
 record Word(Type type, String text, Object value, boolean joined, int at) {
     enum Type {

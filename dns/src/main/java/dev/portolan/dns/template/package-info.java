@@ -1,6 +1,5 @@
 /**
- * Templates in the syntax of Go's <a href="https://pkg.go.dev/text/template">text/template</a>: all
- * that one line of text needs. A template is read once and filled in for every query.
+ * An implementation of Go's <a href="https://pkg.go.dev/text/template">text/template</a>, limited to the features that single-line DNS records need. A template is parsed once and executed for every query.
  */
 @NullMarked
 package dev.portolan.dns.template;

@@ -16,19 +16,21 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The client's side of TLS, as a line {@code tls [CERT KEY] [CA]} has it.
- *
- * @param key who one is; empty for nobody in particular
- * @param trust whom to believe
+ * The TLS client settings from a {@code tls [CERT KEY] [CA]} line.
+ * @param key the client certificate and key, if any
+ * @param trust verifies the upstream's certificate
  */
 public record ClientTls(Optional<X509ExtendedKeyManager> key, X509ExtendedTrustManager trust) {
-    /** A line names no more. */
+    /**
+ * The maximum number of arguments: certificate, key and CA.
+ */
     public static final int MOST_FILES = 3;
 
     /**
-     * @param files in the order of the line; none for those whom the JDK trusts
-     * @throws IOException naming the file that cannot be used
-     */
+ * Loads the PEM files.
+ * @param files the arguments in order; without a CA file, the JDK's trust store applies
+ * @throws IOException if a file is unreadable or invalid
+ */
     public static ClientTls read(List<Path> files) throws IOException {
         Optional<X509ExtendedKeyManager> key =
                 files.size() < 2
@@ -43,14 +45,16 @@ public record ClientTls(Optional<X509ExtendedKeyManager> key, X509ExtendedTrustM
                 PemFiles.trust(hasAuthority ? Optional.of(files.getLast()) : Optional.empty()));
     }
 
-    /** Makes connections with it. */
+    /**
+ * Returns a socket factory with these settings.
+ */
     public SSLSocketFactory sockets() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(key.stream().toArray(KeyManager[]::new), new TrustManager[] {trust}, null);
             return context.getSocketFactory();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a JDK without TLS", e);
+            throw new IllegalStateException("cannot create a TLS context", e);
         }
     }
 }

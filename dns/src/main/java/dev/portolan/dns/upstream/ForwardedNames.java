@@ -5,10 +5,9 @@ import dev.portolan.dns.wire.DomainName;
 import java.util.List;
 
 /**
- * The names that upstreams are asked for.
- *
- * @param from their zone
- * @param except zones below it that stay here
+ * The set of names that are forwarded to upstreams.
+ * @param from the forwarded zone
+ * @param except the subzones that are not forwarded
  */
 public record ForwardedNames(DomainName from, List<DomainName> except) {
     public ForwardedNames {

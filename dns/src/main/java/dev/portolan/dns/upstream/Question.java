@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A query as an upstream gets it, with an id of its own (RFC 5452). */
+/**
+ * A query encoded for an upstream server, with a new message ID to resist spoofing (RFC 5452).
+ */
 public final class Question {
     private static final int PAYLOAD = 1232;
     private static final int PADDING = 12;
@@ -39,9 +41,10 @@ public final class Question {
     }
 
     /**
-     * @param id of the message, at random
-     * @throws IOException when the name cannot be asked for
-     */
+ * Encodes a query.
+ * @param id a random message ID
+ * @throws IOException if the name is invalid
+ */
     public static Question of(Query query, int id) throws IOException {
         var message = new Message(id);
         Header header = message.getHeader();
@@ -57,7 +60,9 @@ public final class Question {
         return new Question(id, asked, message.toWire());
     }
 
-    /** The message; not to be changed. */
+    /**
+ * Returns the encoded message. Callers must not modify the array.
+ */
     public byte[] bytes() {
         return bytes;
     }
@@ -68,7 +73,9 @@ public final class Question {
         }
     }
 
-    /** Without those that are between the client and this server only. */
+    /**
+ * Returns the client's EDNS options without the hop-by-hop ones.
+ */
     private static List<EDNSOption> options(Query query) {
         if (query.edns().isEmpty() || query.edns().get().options().isEmpty()) {
             return List.of();
@@ -84,21 +91,22 @@ public final class Question {
     }
 
     /**
-     * Reads an answer.
-     *
-     * @param source the plugin that asked
-     * @throws IOException when it is unreadable, or answers something else
-     */
+ * Parses the upstream's response.
+ * @param source the name of the calling plugin
+ * @throws IOException if the response is malformed or does not match this query
+ */
     public Reply read(byte[] answer, int length, String source) throws IOException {
         Message message = new Message(Arrays.copyOf(answer, length));
-        Record question = message.getQuestion();
-        if (!isAnsweredBy(answer, length) || question == null || !question.equals(asked)) {
-            throw new IOException("answered another question");
+        Record echoed = message.getQuestion();
+        if (!isAnsweredBy(answer, length) || echoed == null || !echoed.equals(asked)) {
+            throw new IOException("the response does not match the query");
         }
         return reply(message, source);
     }
 
-    /** Whether the header is that of an answer to this. */
+    /**
+ * Returns true if the message is a response with this query's ID.
+ */
     public boolean isAnsweredBy(byte[] answer, int length) {
         return length >= HEADER
                 && ((answer[0] & 0xff) << 8 | (answer[1] & 0xff)) == id
@@ -120,7 +128,9 @@ public final class Question {
         return message.getOPT() == null ? reply : withOptions(reply, message.getOPT());
     }
 
-    /** An answer for a part of the network is for this client only (RFC 7871 §7.3). */
+    /**
+ * Copies the Extended DNS Error and Client Subnet options. A non-zero scope makes the reply client-specific (RFC 7871 §7.3).
+ */
     private static Reply withOptions(Reply plain, OPTRecord opt) throws IOException {
         Reply reply = plain;
         for (EDNSOption option : opt.getOptions()) {

@@ -10,16 +10,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Upstreams as a directive names them: an address, or a file in the form of resolv.conf. */
+/**
+ * A parser for upstream arguments, which are IP addresses or files in resolv.conf format.
+ */
 public final class ResolvConf {
     private static final int PORT = 53;
 
     private ResolvConf() {}
 
     /**
-     * @param text {@code 192.0.2.1}, {@code [2001:db8::1]:5353} or {@code /etc/resolv.conf}
-     * @throws IllegalArgumentException when it is neither
-     */
+ * Returns the upstream addresses of an argument.
+ * @param text for example {@code 192.0.2.1}, {@code [2001:db8::1]:5353} or {@code /etc/resolv.conf}
+ * @throws IllegalArgumentException if it is neither an address nor a valid file
+ */
     public static List<HostPort> addresses(String text) {
         Path file = Path.of(text);
         return Files.isRegularFile(file)

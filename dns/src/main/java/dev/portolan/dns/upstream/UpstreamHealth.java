@@ -8,8 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Whether one upstream answers. After a question to it has failed it is probed until there is an
- * answer, of any kind. Safe for use by many threads.
+ * The health check of one upstream. After a failed query, the upstream is probed until it responds with any rcode. Thread-safe.
  */
 public final class UpstreamHealth implements AutoCloseable {
     private final Duration interval;
@@ -20,20 +19,23 @@ public final class UpstreamHealth implements AutoCloseable {
     private final AtomicBoolean probing = new AtomicBoolean();
     private volatile boolean closed;
 
-    /** A question to the upstream. */
+    /**
+ * A health check query.
+ */
     @FunctionalInterface
     public interface Probe {
         /**
-         * @throws IOException when there was no answer in time
-         */
+ * Sends the query and waits for a response.
+ * @throws IOException if none arrives in time
+ */
         void ask() throws IOException;
     }
 
     /**
-     * @param interval between probes
-     * @param maxFails after how many failed probes in a row it counts as down; 0 for never, and
-     *     then there are none
-     */
+ * Creates a health check.
+ * @param interval the delay between probes
+ * @param maxFails the number of consecutive failed probes that marks the upstream as down; 0 disables probing
+ */
     public UpstreamHealth(Duration interval, int maxFails, Probe probe, Counter failedProbes) {
         this.interval = interval;
         this.maxFails = maxFails;
@@ -45,7 +47,9 @@ public final class UpstreamHealth implements AutoCloseable {
         return maxFails > 0 && failures.get() >= maxFails;
     }
 
-    /** A question has failed. */
+    /**
+ * Starts probing, unless it is already running or disabled.
+ */
     public void suspect() {
         if (maxFails > 0 && !closed && probing.compareAndSet(false, true)) {
             Thread.ofVirtual().name("dns-upstream-probe").start(this::probe);
@@ -76,7 +80,9 @@ public final class UpstreamHealth implements AutoCloseable {
         }
     }
 
-    /** Ends the probes. */
+    /**
+ * Stops probing.
+ */
     @Override
     public void close() {
         closed = true;

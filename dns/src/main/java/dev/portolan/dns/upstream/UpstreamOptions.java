@@ -14,9 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What all directives with upstreams have: {@code FROM TO... { except ZONES...; policy POLICY; tls
- * [CERT KEY] [CA]; tls_servername NAME }}. What is wrong is thrown as a {@link
- * dev.portolan.dns.corefile.CorefileException} with its place.
+ * A parser for the syntax that all forwarding directives share: {@code FROM TO... { except ZONES...; policy POLICY; tls [CERT KEY] [CA]; tls_servername NAME }}. Methods throw a {@link dev.portolan.dns.corefile.CorefileException} on invalid input.
  */
 public final class UpstreamOptions {
     private static final int MAX_UPSTREAMS = 15;
@@ -36,7 +34,9 @@ public final class UpstreamOptions {
         this.input = input;
     }
 
-    /** Takes a line of the block; false where it is none of these. */
+    /**
+ * Parses a line of the directive's block. Returns false if it is not one of the shared properties.
+ */
     public boolean read(Directive line) {
         switch (line.word()) {
             case "except" -> {
@@ -55,7 +55,9 @@ public final class UpstreamOptions {
         return true;
     }
 
-    /** One for each zone that FROM stands for. */
+    /**
+ * Returns an entry for each zone that FROM expands to.
+ */
     public List<ForwardedNames> names() {
         return input.zonesOrBlock(directive.args().subList(0, 1)).stream()
                 .map(from -> new ForwardedNames(from, except))
@@ -63,8 +65,9 @@ public final class UpstreamOptions {
     }
 
     /**
-     * @param reading makes upstreams of a TO, or throws an {@link IllegalArgumentException}
-     */
+ * Parses the TO arguments.
+ * @param reading converts one argument, or throws an {@link IllegalArgumentException}
+ */
     public <T> List<T> upstreams(Function<String, List<T>> reading) {
         List<T> upstreams = new ArrayList<>();
         for (Token word : directive.args().subList(1, directive.args().size())) {
@@ -75,7 +78,7 @@ public final class UpstreamOptions {
             }
         }
         if (upstreams.isEmpty()) {
-            throw directive.problem("none of the files names a nameserver");
+            throw directive.problem("no nameserver found in the given files");
         }
         if (upstreams.size() > MAX_UPSTREAMS) {
             throw directive.problem(
@@ -88,17 +91,23 @@ public final class UpstreamOptions {
         return policy;
     }
 
-    /** The name that certificates are to have. */
+    /**
+ * Returns the name expected in the upstream's certificate.
+ */
     public Optional<String> serverName() {
         return serverName;
     }
 
-    /** Whether a line speaks of TLS. */
+    /**
+ * Returns true if {@code tls} or {@code tls_servername} is set.
+ */
     public boolean mentionsTls() {
         return tls.isPresent() || serverName.isPresent();
     }
 
-    /** Reads the files that {@code tls} names. */
+    /**
+ * Loads the files of the {@code tls} property.
+ */
     public ClientTls tls() {
         List<Path> files =
                 tls.stream().flatMap(line -> line.words().stream()).map(input::path).toList();

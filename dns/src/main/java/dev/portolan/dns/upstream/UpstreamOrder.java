@@ -10,21 +10,26 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
-/** In which order upstreams are tried for one question. Safe for use by many threads. */
+/**
+ * The order in which upstreams are tried for each query. Thread-safe.
+ */
 public final class UpstreamOrder {
     private final Policy policy;
     private final RandomGenerator random;
     private final AtomicInteger turn = new AtomicInteger();
 
-    /** What a line {@code policy} says. */
+    /**
+ * The values of the {@code policy} property.
+ */
     public enum Policy {
         RANDOM,
         ROUND_ROBIN,
         SEQUENTIAL;
 
         /**
-         * @throws dev.portolan.dns.corefile.CorefileException where it is another word
-         */
+ * Parses a {@code policy} line.
+ * @throws dev.portolan.dns.corefile.CorefileException if the policy is unknown
+ */
         public static Policy of(Directive line) {
             try {
                 return valueOf(line.onlyWord().toUpperCase(Locale.ROOT));
@@ -42,7 +47,9 @@ public final class UpstreamOrder {
         this.random = random;
     }
 
-    /** For the next question. */
+    /**
+ * Returns the upstreams in the order for the next query.
+ */
     public <T> List<T> of(List<T> upstreams) {
         if (upstreams.size() < 2) {
             return upstreams;

@@ -1,4 +1,6 @@
-/** Asking other name servers: what the plugins that do so have in common. */
+/**
+ * The code shared by plugins that query upstream servers: options, selection order, health checks and TLS.
+ */
 @NullMarked
 package dev.portolan.dns.upstream;
 

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * In which network the client of a resolver is (EDNS Client Subnet, RFC 7871). Immutable.
- *
+ * The EDNS Client Subnet option (RFC 7871), with which a resolver reports its client's network. Immutable.
+ * 
  * <pre>
- * family (2 bytes) | source prefix (1) | scope prefix (1) | as much of the address as the prefix needs
+ * family (2 bytes) | source prefix (1) | scope prefix (1) | address, truncated to the prefix
  * </pre>
  */
 public final class ClientSubnet {
@@ -25,7 +25,9 @@ public final class ClientSubnet {
         this.address = address;
     }
 
-    /** Empty where the option is not as the RFC has it: such a query is a format error. */
+    /**
+ * Parses the option of a query. Returns empty if it is malformed, which requires FORMERR.
+ */
     public static Optional<ClientSubnet> read(EdnsOption option) {
         byte[] data = option.bytes();
         if (data.length < ADDRESS || data[3] != 0) {
@@ -42,26 +44,31 @@ public final class ClientSubnet {
         return Optional.of(new ClientSubnet(family, prefix, address));
     }
 
-    /** Whether the client wants not to be told apart from others. */
+    /**
+ * Returns true if the client withholds its network by sending a prefix length of 0.
+ */
     public boolean isAnybody() {
         return prefix == 0;
     }
 
-    /** How much of the address is given, in bits. */
+    /**
+ * Returns the source prefix length in bits.
+ */
     public int prefix() {
         return prefix;
     }
 
-    /** 4 or 16 bytes, with zeros behind the prefix: a copy. */
+    /**
+ * Returns a copy of the address, padded with zeros to 4 or 16 bytes.
+ */
     public byte[] address() {
         return address.clone();
     }
 
     /**
-     * The option that belongs to an answer.
-     *
-     * @param scope for how long a prefix the answer is good; 0 for everybody
-     */
+ * Returns the option for the response.
+ * @param scope the prefix length for which the answer is valid; 0 for all clients
+ */
     public EdnsOption answered(int scope) {
         byte[] data = new byte[ADDRESS + (prefix + 7) / 8];
         data[1] = (byte) family;

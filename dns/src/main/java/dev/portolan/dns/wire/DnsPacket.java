@@ -8,14 +8,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * CoreDNS's DNS over gRPC: {@code coredns.dns.DnsService/Query} takes and gives a {@code
- * DnsPacket}, whose one field, number 1, is a DNS message.
+ * A codec for the protobuf message of CoreDNS's {@code coredns.dns.DnsService/Query}. Its only field, number 1, holds a DNS message.
  */
 public final class DnsPacket {
     public static final String SERVICE = "coredns.dns.DnsService";
     public static final String METHOD = "Query";
 
-    /** The largest message, and the field around it. */
+    /**
+ * The size of the largest DNS message plus the field's tag and length.
+ */
     public static final int LARGEST = 65_535 + 4;
 
     private static final int MESSAGE = 1;
@@ -24,10 +25,9 @@ public final class DnsPacket {
     private DnsPacket() {}
 
     /**
-     * The message in a packet; nothing where there is none.
-     *
-     * @throws IOException when it is no packet
-     */
+ * Returns the DNS message, or an empty array if the field is absent.
+ * @throws IOException if the packet is not valid protobuf
+ */
     public static byte[] read(byte[] packet) throws IOException {
         CodedInputStream input = CodedInputStream.newInstance(packet);
         byte[] message = new byte[0];
@@ -41,13 +41,15 @@ public final class DnsPacket {
         return message;
     }
 
-    /** A packet with this message. */
+    /**
+ * Encodes a packet that holds the DNS message.
+ */
     public static byte[] of(byte[] message) {
         byte[] packet = new byte[CodedOutputStream.computeByteArraySize(MESSAGE, message)];
         try {
             CodedOutputStream.newInstance(packet).writeByteArray(MESSAGE, message);
         } catch (IOException e) {
-            throw new UncheckedIOException("an array of the right size is full", e);
+            throw new UncheckedIOException("the DnsPacket exceeds its computed size", e);
         }
         return packet;
     }

@@ -8,13 +8,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An absolute domain name in wire form (RFC 1035 §3.1). Keeps the case that it came in; equality
- * and order of zones ignore the case of ASCII letters (RFC 4343). Immutable.
+ * An absolute domain name in wire format (RFC 1035 §3.1). Preserves letter case, but comparisons ignore ASCII case (RFC 4343). Immutable.
  */
 public final class DomainName {
     public static final DomainName ROOT = new DomainName(new byte[] {0});
 
-    /** Of a name, in bytes. */
+    /**
+ * The maximum wire length of a name, in bytes.
+ */
     public static final int MAX_LENGTH = 255;
 
     private static final int MAX_LABEL = 63;
@@ -30,11 +31,9 @@ public final class DomainName {
     }
 
     /**
-     * Reads presentation form; a last dot may be left out. {@code \.}, <code>\\</code> and {@code
-     * \DDD} are understood.
-     *
-     * @throws IllegalArgumentException when a label or the name is too long, or a label is empty
-     */
+ * Parses presentation format. The trailing dot is optional. Supports the escapes {@code \.}, <code>\\</code> and {@code \DDD}.
+ * @throws IllegalArgumentException if the name or a label is too long, or a label is empty
+ */
     public static DomainName parse(String text) {
         if (text.isEmpty() || text.equals(".")) {
             return ROOT;
@@ -63,7 +62,7 @@ public final class DomainName {
                             : String.valueOf(c).getBytes(StandardCharsets.UTF_8)) {
                 if (end >= MAX_LENGTH) {
                     throw new IllegalArgumentException(
-                            "\"" + text + "\" is longer than a domain name can be");
+                            "domain name \"" + text + "\" is longer than 255 bytes");
                 }
                 wire[end++] = b;
             }
@@ -84,12 +83,17 @@ public final class DomainName {
         wire[start] = (byte) length;
     }
 
-    /** A name of uncompressed wire bytes that are known to be one; takes over the array. */
+    /**
+ * Wraps a name in uncompressed wire format, without validating or copying the array.
+ */
     public static DomainName ofWire(byte[] wire) {
         return new DomainName(wire);
     }
 
-    /** This name below {@code parent}: {@code labels} are put before it. */
+    /**
+ * Returns {@code parent} with {@code labels} prepended.
+ * @throws IllegalArgumentException if a label is invalid or the result is too long
+ */
     public static DomainName below(DomainName parent, String... labels) {
         int length = parent.wire.length;
         for (String label : labels) {
@@ -115,7 +119,9 @@ public final class DomainName {
         return new DomainName(wire);
     }
 
-    /** Whether this name is {@code zone} or lies below it. */
+    /**
+ * Returns true if this name is {@code zone} or a subdomain of it.
+ */
     public boolean isWithin(DomainName zone) {
         int cut = wire.length - zone.wire.length;
         if (cut < 0 || !Arrays.equals(lower, cut, lower.length, zone.lower, 0, zone.lower.length)) {
@@ -128,7 +134,9 @@ public final class DomainName {
         return at == cut;
     }
 
-    /** Whether the leftmost label is this one, which is given in lower case. */
+    /**
+ * Returns true if the leftmost label matches {@code label}, which must be in lower case.
+ */
     public boolean beginsWith(String label) {
         if (lower[0] != label.length()) {
             return false;
@@ -142,9 +150,8 @@ public final class DomainName {
     }
 
     /**
-     * The labels before {@code zone}, in lower case, the leftmost first; this name must lie within
-     * it.
-     */
+ * Returns the labels before {@code zone}, in lower case and from left to right. This name must be within the zone.
+ */
     public List<String> labelsBelow(DomainName zone) {
         int cut = wire.length - zone.wire.length;
         List<String> labels = new ArrayList<>(6);
@@ -156,7 +163,9 @@ public final class DomainName {
         return labels;
     }
 
-    /** The last part of this name that is as long as {@code zone}, in the case of this name. */
+    /**
+ * Returns the suffix that corresponds to {@code zone}, in this name's letter case.
+ */
     public DomainName suffixLike(DomainName zone) {
         return zone.wire.length == wire.length
                 ? this
@@ -165,22 +174,23 @@ public final class DomainName {
     }
 
     /**
-     * This name with {@code other} in the place of {@code zone}, within which it must lie.
-     *
-     * @throws IllegalArgumentException when that is longer than a name can be
-     */
+ * Returns this name with the suffix {@code zone} replaced. This name must be within the zone.
+ * @throws IllegalArgumentException if the result is too long
+ */
     public DomainName moved(DomainName zone, DomainName other) {
         int kept = wire.length - zone.wire.length;
         if (kept + other.wire.length > MAX_LENGTH) {
             throw new IllegalArgumentException(
-                    this + " is longer than a domain name can be below " + other);
+                    this + " would be longer than 255 bytes with the suffix " + other);
         }
         byte[] moved = Arrays.copyOf(wire, kept + other.wire.length);
         System.arraycopy(other.wire, 0, moved, kept, other.wire.length);
         return new DomainName(moved);
     }
 
-    /** The name without its first label. */
+    /**
+ * Returns this name without its first label. The parent of the root is the root.
+ */
     public DomainName parent() {
         return isRoot()
                 ? this
@@ -199,7 +209,9 @@ public final class DomainName {
         return count;
     }
 
-    /** How many bytes it takes uncompressed. */
+    /**
+ * Returns the uncompressed wire length in bytes.
+ */
     public int length() {
         return wire.length;
     }
@@ -208,22 +220,27 @@ public final class DomainName {
         return wire;
     }
 
-    /** A copy of the uncompressed wire form. */
+    /**
+ * Returns a copy of the uncompressed wire format.
+ */
     public byte[] toWire() {
         return wire.clone();
     }
 
-    /** The canonical wire form: in lower case (RFC 4034 §6.2). */
+    /**
+ * Returns the canonical, lower-case wire format (RFC 4034 §6.2).
+ */
     public byte[] toLowerWire() {
         return lower.clone();
     }
 
-    /** Whether it has the same letters in the same case. */
     public boolean isWrittenLike(DomainName other) {
         return Arrays.equals(wire, other.wire);
     }
 
-    /** The name in lower case, as keys and messages have it. */
+    /**
+ * Returns the presentation format in lower case, for map keys and messages.
+ */
     public String lowerCase() {
         return text(lower);
     }
@@ -240,7 +257,9 @@ public final class DomainName {
         return hash;
     }
 
-    /** Presentation form with the last dot, in its own case. */
+    /**
+ * Returns the presentation format with a trailing dot, in the original case.
+ */
     @Override
     public String toString() {
         return text(wire);
@@ -275,7 +294,9 @@ public final class DomainName {
         }
     }
 
-    /** Length bytes are below 64 and so never taken for a letter. */
+    /**
+ * Converts all bytes alike. Length bytes are below 64, so they are never mistaken for letters.
+ */
     private static byte[] lowered(byte[] wire) {
         byte[] lower = wire.clone();
         for (int i = 0; i < lower.length; i++) {

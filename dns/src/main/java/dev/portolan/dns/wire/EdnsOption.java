@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** An option of EDNS (RFC 6891 §6.1.2). Immutable. */
+/**
+ * An EDNS option (RFC 6891 §6.1.2). Immutable.
+ */
 public final class EdnsOption {
     public static final int NSID = 3;
     public static final int CLIENT_SUBNET = 8;
@@ -23,11 +25,10 @@ public final class EdnsOption {
     }
 
     /**
-     * An Extended DNS Error (RFC 8914).
-     *
-     * @param info 0 to 65535, as 15 for <i>Blocked</i>
-     * @param text for people; may be empty
-     */
+ * Creates an Extended DNS Error option (RFC 8914).
+ * @param info the INFO-CODE from 0 to 65535, such as 15 for <i>Blocked</i>
+ * @param text a human-readable explanation; may be empty
+ */
     public static EdnsOption extendedError(int info, String text) {
         byte[] words = text.getBytes(StandardCharsets.UTF_8);
         byte[] data = new byte[2 + words.length];
@@ -38,10 +39,9 @@ public final class EdnsOption {
     }
 
     /**
-     * For how long a silent connection stays open (RFC 7828).
-     *
-     * @param idle sent in tenths of a second
-     */
+ * Creates an edns-tcp-keepalive option (RFC 7828).
+ * @param idle the idle timeout, encoded in units of 100 ms
+ */
     public static EdnsOption tcpKeepalive(Duration idle) {
         long tenths = Math.min(idle.toMillis() / 100, 0xffff);
         return new EdnsOption(TCP_KEEPALIVE, new byte[] {(byte) (tenths >> 8), (byte) tenths});
@@ -51,7 +51,9 @@ public final class EdnsOption {
         return code;
     }
 
-    /** A copy. */
+    /**
+ * Returns a copy of the option data.
+ */
     public byte[] data() {
         return data.clone();
     }

@@ -1,6 +1,8 @@
 package dev.portolan.dns.wire;
 
-/** Why there is no better answer (RFC 8914 §4), for those who get one without records. */
+/**
+ * The Extended DNS Errors (RFC 8914 §4) that this server adds to error responses.
+ */
 public enum ExtendedError {
     NOT_READY(14),
     PROHIBITED(18),
@@ -8,7 +10,7 @@ public enum ExtendedError {
     NO_REACHABLE_AUTHORITY(22),
     NETWORK_ERROR(23);
 
-    @SuppressWarnings("ImmutableEnumChecker") // nobody changes the bytes of an option
+    @SuppressWarnings("ImmutableEnumChecker") // EdnsOption never modifies its array.
     private final EdnsOption option;
 
     ExtendedError(int code) {

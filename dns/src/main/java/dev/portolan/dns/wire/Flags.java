@@ -1,6 +1,8 @@
 package dev.portolan.dns.wire;
 
-/** Bits of a message's second word (RFC 1035 §4.1.1, RFC 4035 §3). */
+/**
+ * The flag bits of the DNS header (RFC 1035 §4.1.1, RFC 4035 §3).
+ */
 public final class Flags {
     public static final int AUTHORITATIVE = 0x0400;
     public static final int TRUNCATED = 0x0200;
@@ -9,20 +11,28 @@ public final class Flags {
     public static final int AUTHENTIC_DATA = 0x0020;
     public static final int CHECKING_DISABLED = 0x0010;
 
-    /** What a reply repeats of its query, where it says nothing else. */
+    /**
+ * The flags that a response copies from its query by default.
+ */
     private static final int REPEATED = RECURSION_DESIRED | CHECKING_DISABLED;
 
-    /** Beside the flags of a reply, so much further up: those that it does not repeat. */
+    /**
+ * The shift to the upper half of a reply's flags, which marks the flags that must not be copied from the query.
+ */
     private static final int WITHHELD = 16;
 
     private Flags() {}
 
-    /** The flags that are sent, of those of the query and of the reply. */
+    /**
+ * Returns the flags to send: those of the reply, plus the echoed query flags that it does not suppress.
+ */
     public static int sent(int query, int reply) {
         return (query & REPEATED & ~(reply >>> WITHHELD)) | (reply & 0xffff);
     }
 
-    /** The flags of a reply with one as it is wanted, whatever the query has. */
+    /**
+ * Returns a reply's flags with one flag set or cleared, regardless of the query.
+ */
     static int inReply(int flags, int flag, boolean set) {
         return with(with(flags, flag, set), (flag & REPEATED) << WITHHELD, !set);
     }

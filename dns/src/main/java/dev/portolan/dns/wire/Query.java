@@ -5,16 +5,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A decoded query with exactly one question.
- *
- * @param id of the message
+ * A decoded DNS query with exactly one question.
+ * @param id the message ID
  * @param opcode 0 for a standard query
- * @param flags as in {@link Flags}
- * @param name in the case in which it was asked
- * @param edns what its OPT record says, if it has one
- * @param signed the whole of it, where it is signed with TSIG
- * @param serial of the zone's version that a SOA record in the message names: the one that the
- *     sender has (RFC 1995 §3) or, in a NOTIFY, the new one (RFC 1996 §3.7)
+ * @param flags the bits defined in {@link Flags}
+ * @param name the query name in its original case
+ * @param edns the OPT record, if any
+ * @param signed the raw message, if it has a TSIG record
+ * @param serial the serial of an included SOA record: the client's version in an IXFR (RFC 1995 §3), or the new version in a NOTIFY (RFC 1996 §3.7)
  */
 public record Query(
         int id,
@@ -26,7 +24,9 @@ public record Query(
         Optional<Edns> edns,
         Optional<SignedMessage> signed,
         OptionalLong serial) {
-    /** One that is not signed and has no SOA record. */
+    /**
+ * Creates a query without TSIG and SOA records.
+ */
     public Query(
             int id,
             int opcode,
@@ -48,12 +48,10 @@ public record Query(
     }
 
     /**
-     * EDNS(0), RFC 6891.
-     *
-     * @param payload the largest UDP reply that the client takes, in bytes, as it stands in the
-     *     record
-     * @param dnssecOk to be echoed
-     */
+ * The content of an OPT record (RFC 6891).
+ * @param payload the advertised UDP payload size in bytes
+ * @param dnssecOk the DO bit, which the response echoes
+ */
     public record Edns(int payload, int version, boolean dnssecOk, List<EdnsOption> options) {
         public Edns {
             options = List.copyOf(options);
@@ -69,23 +67,31 @@ public record Query(
         }
     }
 
-    /** What is asked when nothing of it matters but name and type. */
+    /**
+ * Creates a standard recursive query of class IN, without EDNS.
+ */
     public static Query of(DomainName name, int type) {
         return new Query(
                 0, 0, Flags.RECURSION_DESIRED, name, type, RecordType.CLASS_IN, Optional.empty());
     }
 
-    /** The same about something else; not signed. */
+    /**
+ * Returns an unsigned copy with another name and type.
+ */
     public Query about(DomainName otherName, int otherType) {
         return new Query(id, opcode, flags, otherName, otherType, recordClass, edns);
     }
 
-    /** The same in another class. */
+    /**
+ * Returns an unsigned copy with another class.
+ */
     public Query inClass(int otherClass) {
         return new Query(id, opcode, flags, name, type, otherClass, edns);
     }
 
-    /** The same with one flag as it is wanted. */
+    /**
+ * Returns a copy with one flag set or cleared.
+ */
     public Query with(int flag, boolean set) {
         return new Query(
                 id,
@@ -99,14 +105,18 @@ public record Query(
                 serial);
     }
 
-    /** The same, from a client that takes so many bytes over UDP, where it has EDNS. */
+    /**
+ * Returns a copy with another UDP payload size. Has no effect without EDNS.
+ */
     public Query withPayload(int bytes) {
         return with(
                 edns.map(asked ->
                         new Edns(bytes, asked.version(), asked.dnssecOk(), asked.options())));
     }
 
-    /** The same with another OPT record, or none. */
+    /**
+ * Returns a copy with the OPT record replaced or removed.
+ */
     public Query with(Optional<Edns> other) {
         return new Query(id, opcode, flags, name, type, recordClass, other, signed, serial);
     }
@@ -119,7 +129,9 @@ public record Query(
         return (flags & Flags.CHECKING_DISABLED) != 0;
     }
 
-    /** The largest reply over UDP, in bytes: 512 without EDNS or with less than that. */
+    /**
+ * Returns the maximum UDP response size in bytes: the EDNS payload size, but at least 512.
+ */
     public int udpLimit() {
         return edns.map(record -> Math.max(512, record.payload())).orElse(512);
     }

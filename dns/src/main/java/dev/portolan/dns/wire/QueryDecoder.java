@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Decodes queries. Never throws on bad input and reads every byte at most twice. */
+/**
+ * The decoder for query packets. Never throws on bad input, and reads every byte at most twice.
+ */
 public final class QueryDecoder {
     private static final int HEADER = 12;
     private static final int FLAG_RESPONSE = 0x8000;
@@ -14,7 +16,9 @@ public final class QueryDecoder {
             Flags.RECURSION_DESIRED | Flags.AUTHENTIC_DATA | Flags.CHECKING_DISABLED;
     private static final int MAX_RECORDS = 64;
 
-    /** The serial and the four intervals at the end of a SOA record, in bytes. */
+    /**
+ * The size of the serial and the four timers at the end of an SOA record.
+ */
     private static final int SOA_NUMBERS = 20;
 
     private final byte[] bytes;
@@ -28,22 +32,24 @@ public final class QueryDecoder {
         this.end = length;
     }
 
-    /** What a packet is. */
+    /**
+ * The outcome of decoding a packet.
+ */
     public sealed interface Result {
-        /** A query that can be answered. */
+        /**
+ * A well-formed query.
+ */
         record Asked(Query query) implements Result {}
 
         /**
-         * Not a query that can be read, but one that can be told so: the id and opcode to reply
-         * with.
-         */
+ * A malformed query, with the header fields needed for an error response.
+ */
         record Unreadable(int id, int opcode, boolean recursionDesired, int responseCode)
                 implements Result {}
 
         /**
-         * Not a query at all: a response, or too short. No reply must be sent, or two servers might
-         * talk forever.
-         */
+ * A response, or a packet shorter than a header. Answering it could start an endless loop between two servers.
+ */
         record Ignored() implements Result {}
     }
 
@@ -101,9 +107,8 @@ public final class QueryDecoder {
     }
 
     /**
-     * The question's name is the first in the message: nothing that it could point to stands before
-     * it.
-     */
+ * Reads the query name. Compression is invalid here, because no earlier name exists to point to.
+ */
     private DomainName name() {
         int start = at;
         while (true) {
@@ -122,6 +127,9 @@ public final class QueryDecoder {
         return DomainName.ofWire(Arrays.copyOfRange(bytes, start, at));
     }
 
+/**
+ * Scans the records after the question, notes any SOA serial and TSIG, and returns the OPT record.
+ */
     private Optional<Query.Edns> edns(int before, int additional) {
         if (before + additional > MAX_RECORDS) {
             throw new Malformed();
@@ -140,7 +148,7 @@ public final class QueryDecoder {
                 serial = OptionalLong.of(unsignedInt(at - SOA_NUMBERS));
             }
             if (type == RecordType.TSIG) {
-                // It signs all that stands before it, so nothing may come after (RFC 8945 §5.1).
+                // TSIG signs everything before it, so it must be the last record (RFC 8945 §5.1).
                 if (i != before + additional - 1 || additional == 0) {
                     throw new Malformed();
                 }
@@ -162,7 +170,9 @@ public final class QueryDecoder {
         return found;
     }
 
-    /** Few clients send any. */
+    /**
+ * Reads the EDNS options. Allocates nothing in the common case that there are none.
+ */
     private List<EdnsOption> options(int from, int to) {
         if (from == to) {
             return List.of();
@@ -185,7 +195,9 @@ public final class QueryDecoder {
         return options;
     }
 
-    /** Moves past a name that may end in a pointer; true for the root. */
+    /**
+ * Skips a possibly compressed name. Returns true if it is the root.
+ */
     private boolean skipName() {
         int start = at;
         while (true) {

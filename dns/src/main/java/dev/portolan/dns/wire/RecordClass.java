@@ -3,7 +3,9 @@ package dev.portolan.dns.wire;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** Classes of records by the names that a Corefile has for them (RFC 1035 §3.2.4). */
+/**
+ * The DNS class numbers and their mnemonics (RFC 1035 §3.2.4).
+ */
 public final class RecordClass {
     public static final int ANY = 255;
 
@@ -12,7 +14,9 @@ public final class RecordClass {
 
     private RecordClass() {}
 
-    /** {@code IN}, or {@code CLASS32} where there is no name. */
+    /**
+ * Returns the mnemonic, such as {@code IN}, or the generic form, such as {@code CLASS32}.
+ */
     public static String name(int recordClass) {
         return NUMBERS.entrySet().stream()
                 .filter(entry -> entry.getValue() == recordClass)
@@ -21,7 +25,9 @@ public final class RecordClass {
                 .orElseGet(() -> "CLASS" + recordClass);
     }
 
-    /** Empty where no class has this name, in capital letters. */
+    /**
+ * Returns the class for an upper-case mnemonic, or empty if it is unknown.
+ */
     public static OptionalInt named(String name) {
         Integer number = NUMBERS.get(name);
         return number == null ? OptionalInt.empty() : OptionalInt.of(number);

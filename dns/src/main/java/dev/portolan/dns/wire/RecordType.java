@@ -35,18 +35,24 @@ public final class RecordType {
     /** The Internet class. */
     public static final int CLASS_IN = 1;
 
-    /** The class that servers speak of themselves in. */
+    /**
+ * The CHAOS class, used for server information such as {@code version.bind}.
+ */
     public static final int CLASS_CHAOS = 3;
 
     private RecordType() {}
 
-    /** Empty where no type has this name, in any case. */
+    /**
+ * Returns the type for a case-insensitive mnemonic, or empty if it is unknown.
+ */
     public static OptionalInt named(String name) {
         int type = Type.value(name);
         return type < 0 ? OptionalInt.empty() : OptionalInt.of(type);
     }
 
-    /** {@code AAAA}, or {@code TYPE65280} where there is no name. */
+    /**
+ * Returns the mnemonic, such as {@code AAAA}, or the generic form, such as {@code TYPE65280}.
+ */
     public static String name(int type) {
         return Type.string(type);
     }

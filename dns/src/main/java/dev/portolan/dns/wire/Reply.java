@@ -7,16 +7,14 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * An answer before it is encoded.
- *
+ * A DNS response before it is encoded. Immutable.
  * @param code a {@link ResponseCode}
- * @param flags as in {@link Flags}, set by {@link #with(int, boolean)}; RD and CD are the query's
- *     where nothing is said of them
- * @param delivery who it is for
- * @param options of EDNS, sent where the query had EDNS
- * @param source the plugin that wrote it, for metrics and logs
- * @param error what went wrong, for logs; empty where nothing did
- * @param seal signs the whole when it has been encoded
+ * @param flags the bits defined in {@link Flags}; RD and CD are copied from the query unless {@link #with(int, boolean)} overrides them
+ * @param delivery the clients that may receive this reply
+ * @param options the EDNS options, sent only if the query used EDNS
+ * @param source the name of the plugin that created the reply, for metrics and logs
+ * @param error an error message for logs, or an empty string
+ * @param seal signs the encoded message
  */
 public record Reply(
         int code,
@@ -29,7 +27,9 @@ public record Reply(
         String source,
         String error,
         Optional<Seal> seal) {
-    /** One without a signature of the whole. */
+    /**
+ * Creates a reply without a TSIG signature.
+ */
     public Reply(
             int code,
             int flags,
@@ -53,18 +53,23 @@ public record Reply(
                 Optional.empty());
     }
 
-    /** Who may see a reply. */
+    /**
+ * The clients that may receive a reply, which determines whether it can be cached.
+ */
     public static final class Delivery {
-        /** Whoever asks the same. */
+        /**
+ * Valid for every client that sends the same query.
+ */
         public static final Delivery EVERYBODY = new Delivery(Optional.empty());
 
-        /** Nobody: no reply is sent. */
+        /**
+ * No response is sent.
+ */
         public static final Delivery NOBODY = new Delivery(Optional.empty());
 
         /**
-         * The client that it was made for: it must not be given to others, and its order means
-         * something.
-         */
+ * Valid only for the requesting client. The record order is significant.
+ */
         private static final Delivery THIS_CLIENT = new Delivery(Optional.empty());
 
         private final Optional<Repeat> repeat;
@@ -73,23 +78,28 @@ public record Reply(
             this.repeat = repeat;
         }
 
-        /** To whom else it may be given; empty where nobody knows. */
+        /**
+ * Returns the clients that may share a client-specific reply, or empty if they are unknown.
+ */
         public Optional<Repeat> repeat() {
             return repeat;
         }
     }
 
-    /** Says to whom a reply may be given that was made for one client. */
+    /**
+ * The set of clients that may share a client-specific reply.
+ */
     @FunctionalInterface
     public interface Repeat {
         /**
-         * Whether this client would get the same now, should it ask the same. Must be quick; is
-         * asked by many threads.
-         */
+ * Returns true if this client would now get the same reply to the same query. Must be fast and thread-safe.
+ */
         boolean isGoodFor(InetAddress client);
     }
 
-    /** None: the client is to hear nothing. */
+    /**
+ * Returns a marker that makes the server drop the query without responding.
+ */
     public static Reply silence(String source) {
         return bare(ResponseCode.NOERROR, 0, source, "").with(Delivery.NOBODY);
     }
@@ -101,7 +111,9 @@ public record Reply(
         options = List.copyOf(options);
     }
 
-    /** An authoritative answer. */
+    /**
+ * Returns an authoritative answer.
+ */
     public static Reply answer(
             String source, List<ResourceRecord> answers, List<ResourceRecord> additional) {
         return bare(ResponseCode.NOERROR, Flags.AUTHORITATIVE, source, "")
@@ -109,25 +121,30 @@ public record Reply(
     }
 
     /**
-     * An authoritative answer that there is nothing (RFC 2308): {@code soa} says for how long that
-     * may be kept.
-     */
+ * Returns an authoritative NXDOMAIN or NODATA reply. The SOA record sets the negative caching TTL (RFC 2308).
+ */
     public static Reply negative(String source, int code, ResourceRecord soa) {
         return bare(code, Flags.AUTHORITATIVE, source, "")
                 .withSections(List.of(), List.of(soa), List.of());
     }
 
-    /** A reply without records. */
+    /**
+ * Returns an error reply without records.
+ */
     public static Reply failure(int code, String source, String error) {
         return bare(code, 0, source, error);
     }
 
-    /** The same, which tells the client why. */
+    /**
+ * Returns an error reply with an Extended DNS Error.
+ */
     public static Reply failure(int code, ExtendedError why, String source, String error) {
         return failure(code, source, error).with(why.option());
     }
 
-    /** A reply without records, with flags. */
+    /**
+ * Returns a reply with the given flags and no records.
+ */
     public static Reply bare(int code, int flags, String source, String error) {
         return new Reply(
                 code,
@@ -158,13 +175,17 @@ public record Reply(
                 seal);
     }
 
-    /** The same with every record as {@code change} makes it. */
+    /**
+ * Returns a copy with a function applied to every record.
+ */
     public Reply withEach(UnaryOperator<ResourceRecord> change) {
         return withSections(
                 changed(answers, change), changed(authority, change), changed(additional, change));
     }
 
-    /** The same, of which nothing may be kept for longer than this, in seconds. */
+    /**
+ * Returns this reply with all TTLs capped.
+ */
     public Reply withTtlAtMost(long seconds) {
         return isWithin(answers, seconds)
                         && isWithin(authority, seconds)
@@ -194,7 +215,9 @@ public record Reply(
         return changed;
     }
 
-    /** The same with other options. */
+    /**
+ * Returns a copy with the EDNS options replaced.
+ */
     public Reply withOptions(List<EdnsOption> others) {
         return new Reply(
                 code, flags, delivery, answers, authority, additional, others, source, error, seal);
@@ -214,7 +237,9 @@ public record Reply(
                 seal);
     }
 
-    /** The same with one flag as it is wanted. */
+    /**
+ * Returns a copy with one flag set or cleared, regardless of the query.
+ */
     public Reply with(int flag, boolean set) {
         return new Reply(
                 code,
@@ -229,7 +254,9 @@ public record Reply(
                 seal);
     }
 
-    /** The same with one more option. */
+    /**
+ * Returns a copy with an EDNS option added.
+ */
     public Reply with(EdnsOption option) {
         List<EdnsOption> more = new ArrayList<>(options);
         more.add(option);
@@ -242,7 +269,9 @@ public record Reply(
                 code, flags, other, answers, authority, additional, options, source, error, seal);
     }
 
-    /** The same, signed when it has been encoded. */
+    /**
+ * Returns a copy that is signed after encoding.
+ */
     public Reply with(Seal signature) {
         return new Reply(
                 code,
@@ -257,12 +286,16 @@ public record Reply(
                 Optional.of(signature));
     }
 
-    /** The same, for this client and those that {@code others} allows. */
+    /**
+ * Returns a client-specific copy that may be reused for the clients in {@code scope}.
+ */
     public Reply forClients(Repeat others) {
         return with(new Delivery(Optional.of(others)));
     }
 
-    /** The same, not to be given to other clients nor put in another order. */
+    /**
+ * Returns a copy that must not be reordered or reused for other clients.
+ */
     public Reply forThisClientOnly() {
         return with(Delivery.THIS_CLIENT);
     }
@@ -271,17 +304,23 @@ public record Reply(
         return (flags & Flags.AUTHORITATIVE) != 0;
     }
 
-    /** Whether it was cut before it came here. */
+    /**
+ * Returns true if TC is already set before encoding, for example by an upstream.
+ */
     public boolean truncated() {
         return (flags & Flags.TRUNCATED) != 0;
     }
 
-    /** Whether others must not see it. */
+    /**
+ * Returns true unless the reply is valid for all clients.
+ */
     public boolean clientOnly() {
         return delivery != Delivery.EVERYBODY;
     }
 
-    /** All records of the three sections. */
+    /**
+ * Returns the records of the answer, authority and additional sections.
+ */
     public List<ResourceRecord> all() {
         List<ResourceRecord> all =
                 new ArrayList<>(answers.size() + authority.size() + additional.size());

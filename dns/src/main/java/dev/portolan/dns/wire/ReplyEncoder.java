@@ -3,17 +3,16 @@ package dev.portolan.dns.wire;
 import java.util.List;
 
 /**
- * Encodes replies into one buffer that it keeps, with names compressed (RFC 1035 §4.1.4) and cut to
- * a size. Records are kept whole: when one does not fit, it and all after it are left out and TC is
- * set. For one thread; the buffer is overwritten by the next call.
+ * The encoder for responses, with name compression (RFC 1035 §4.1.4) and truncation. If a record does not fit, it and all later records are omitted and TC is set. Not thread-safe; each call overwrites the same buffer.
  */
 public final class ReplyEncoder {
-    /** The largest message over TCP, in bytes. */
+    /**
+ * The maximum size of a message over TCP.
+ */
     public static final int MAX_MESSAGE = 65_535;
 
     private static final int OPT_LENGTH = 11;
 
-    /** Where the question begins. */
     private static final int QUESTION = 12;
 
     private static final int MAX_POINTER = 0x3fff;
@@ -26,26 +25,30 @@ public final class ReplyEncoder {
     private int at;
     private int limit;
 
-    /** Most records belong to the name that was asked for, which needs no search then. */
+    /**
+ * The owner of most records, which can be compressed without a table lookup.
+ */
     private DomainName asked = DomainName.ROOT;
 
-    /** The buffer that holds the message after {@link #encode}. */
+    /**
+ * Returns the buffer that holds the last encoded message.
+ */
     public byte[] buffer() {
         return buffer;
     }
 
     /**
-     * @param maxSize of the message in bytes, from 512
-     * @return the length of the message
-     */
+ * Encodes a reply.
+ * @param maxSize the size limit in bytes, at least 512
+ * @return the length of the message
+ */
     public int encode(Query query, Reply reply, int maxSize) {
         return encode(query, reply, maxSize, true);
     }
 
     /**
-     * The same; TC is not set where only additional records are left out, which clients can do
-     * without (RFC 2181 §9).
-     */
+ * Encodes a reply, but does not set TC if only additional records are omitted (RFC 2181 §9).
+ */
     public int encodeEssentials(Query query, Reply reply, int maxSize) {
         return encode(query, reply, maxSize, false);
     }
@@ -72,12 +75,10 @@ public final class ReplyEncoder {
     }
 
     /**
-     * Encodes a part of a zone transfer: as many answers as one message takes, and nothing else
-     * (RFC 5936 §2.2). {@link #answerCount} says how many.
-     *
-     * @param first the first answer that has not been sent yet
-     * @return the length of the message
-     */
+ * Encodes one message of a zone transfer, with as many answer records as fit (RFC 5936 §2.2). {@link #answerCount} returns their number.
+ * @param first the index of the first unsent record
+ * @return the length of the message
+ */
     public int encodePart(Query query, Reply reply, int first) {
         putHeader(query, reply, MAX_MESSAGE);
         setShort(6, putRecords(reply.answers().subList(first, reply.answers().size())));
@@ -88,12 +89,16 @@ public final class ReplyEncoder {
         return finish(reply);
     }
 
-    /** How many answers the last message has. */
+    /**
+ * Returns the ANCOUNT of the last encoded message.
+ */
     public int answerCount() {
         return (buffer[6] & 0xff) << 8 | (buffer[7] & 0xff);
     }
 
-    /** Header and question; returns the flags. */
+    /**
+ * Writes the header and the question, and returns the flags.
+ */
     private int putHeader(Query query, Reply reply, int maxSize) {
         int flags =
                 0x8000
@@ -117,7 +122,9 @@ public final class ReplyEncoder {
         return reply.seal().isPresent() ? reply.seal().get().append(buffer, length) : length;
     }
 
-    /** A reply to something that could not be read: a header alone. */
+    /**
+ * Encodes a header-only error response to a malformed query, and returns its length.
+ */
     public int encodeHeader(QueryDecoder.Result.Unreadable unreadable) {
         begin(
                 unreadable.id(),
@@ -183,7 +190,7 @@ public final class ReplyEncoder {
         setShort(lengthAt, at - lengthAt - 2);
     }
 
-    @SuppressWarnings("ReferenceEquality") // an equal one is found as well, it only takes longer
+    @SuppressWarnings("ReferenceEquality") // Only a fast path: the table lookup finds equal names too.
     private void putOwner(DomainName owner) {
         if (owner == asked && !owner.isRoot()) {
             putShort(0xc000 | QUESTION);
@@ -192,7 +199,9 @@ public final class ReplyEncoder {
         }
     }
 
-    /** Names inside of data are compressed in the types of RFC 1035 only (RFC 3597 §4). */
+    /**
+ * Writes RDATA. Names in it may be compressed only for the types of RFC 1035 (RFC 3597 §4).
+ */
     private void putData(int type, byte[] data) {
         int from = 0;
         switch (type) {
@@ -238,10 +247,9 @@ public final class ReplyEncoder {
     }
 
     /**
-     * Where this suffix is remembered, or could be. The table is never more than half full.
-     *
-     * @param start of the name that is being written: there is no end of it yet to compare with
-     */
+ * Returns the compression table slot that holds this suffix, or a free slot. The table is at most half full.
+ * @param start the offset of the name being written; its own suffixes are incomplete and are skipped
+ */
     private int slot(byte[] name, int label, int start) {
         int hash = 17;
         for (int i = label; name[i] != 0; ) {
@@ -258,8 +266,8 @@ public final class ReplyEncoder {
     }
 
     /**
-     * Compares case and all: a pointer must not change the case of what was asked for or stored.
-     */
+ * Compares case-sensitively, because compression must preserve the case of each name.
+ */
     private boolean sameName(byte[] name, int label, int offset) {
         int mine = label;
         int theirs = offset;

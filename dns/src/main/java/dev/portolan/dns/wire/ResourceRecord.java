@@ -11,9 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** A record of the Internet class: its owner, and its data in uncompressed wire form. Immutable. */
+/**
+ * A DNS resource record, with its RDATA in uncompressed wire format. Immutable.
+ */
 public final class ResourceRecord {
-    /** The headers and fields of a record, its name and their three arrays. */
+    /**
+ * The heap overhead of a record, its owner name and their three arrays.
+ */
     private static final int OBJECT_BYTES = 112;
 
     private final DomainName owner;
@@ -30,18 +34,24 @@ public final class ResourceRecord {
         this.data = data;
     }
 
-    /** An A or AAAA record, by the length of the address. */
+    /**
+ * Creates an A or AAAA record, depending on the length of the address.
+ */
     public static ResourceRecord address(DomainName owner, long ttl, byte[] address) {
         int type = address.length == 4 ? RecordType.A : RecordType.AAAA;
         return new ResourceRecord(owner, type, RecordType.CLASS_IN, ttl, address.clone());
     }
 
-    /** A record whose data is one name: NS, CNAME or PTR. */
+    /**
+ * Creates a record whose RDATA is one name: NS, CNAME or PTR.
+ */
     public static ResourceRecord name(DomainName owner, int type, long ttl, DomainName target) {
         return new ResourceRecord(owner, type, RecordType.CLASS_IN, ttl, target.toWire());
     }
 
-    /** RFC 2782. */
+    /**
+ * Creates an SRV record (RFC 2782).
+ */
     public static ResourceRecord srv(
             DomainName owner, long ttl, int priority, int weight, int port, DomainName target) {
         byte[] data =
@@ -54,11 +64,13 @@ public final class ResourceRecord {
         return new ResourceRecord(owner, RecordType.SRV, RecordType.CLASS_IN, ttl, data);
     }
 
-    /** One character string. */
+    /**
+ * Creates a TXT record with one string of at most 255 bytes.
+ */
     public static ResourceRecord txt(DomainName owner, long ttl, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > 255) {
-            throw new IllegalArgumentException("longer than one string of a TXT record: " + text);
+            throw new IllegalArgumentException("TXT string is longer than 255 bytes: " + text);
         }
         byte[] data =
                 ByteBuffer.allocate(1 + bytes.length).put((byte) bytes.length).put(bytes).array();
@@ -66,11 +78,10 @@ public final class ResourceRecord {
     }
 
     /**
-     * A start of authority with the intervals that CoreDNS gives.
-     *
-     * @param serial modulo 2^32
-     * @param minimum how long negative answers may be kept, in seconds
-     */
+ * Creates an SOA record with CoreDNS's refresh, retry and expire values.
+ * @param serial the serial, taken modulo 2^32
+ * @param minimum the negative caching TTL in seconds
+ */
     public static ResourceRecord soa(
             DomainName owner,
             long ttl,
@@ -91,7 +102,9 @@ public final class ResourceRecord {
         return new ResourceRecord(owner, RecordType.SOA, RecordType.CLASS_IN, ttl, data);
     }
 
-    /** A record of a message that dnsjava has read. */
+    /**
+ * Converts a dnsjava record.
+ */
     public static ResourceRecord of(Record record) {
         Name name = record.getName();
         byte[] wire = record.toWire(Section.ANSWER);
@@ -134,9 +147,8 @@ public final class ResourceRecord {
     }
 
     /**
-     * The name that the data holds: where an alias, a service or a mail exchange leads to; of an
-     * SOA the primary server. Empty where there is none.
-     */
+ * Returns the name in the RDATA, such as a CNAME, SRV or MX target, or the primary server of an SOA. Returns empty for types without one.
+ */
     public Optional<DomainName> target() {
         int from = targetAt();
         return from < 0
@@ -144,7 +156,9 @@ public final class ResourceRecord {
                 : Optional.of(DomainName.ofWire(Arrays.copyOfRange(data, from, endOfName(from))));
     }
 
-    /** The same leading to another name; unchanged where it leads to none. */
+    /**
+ * Returns a copy with another target, or this record if its type has no target.
+ */
     public ResourceRecord withTarget(DomainName target) {
         int from = targetAt();
         if (from < 0) {
@@ -189,12 +203,16 @@ public final class ResourceRecord {
         return at + 1;
     }
 
-    /** The address of an A or AAAA record, or the data of any other: a copy. */
+    /**
+ * Returns a copy of the RDATA, which for A and AAAA is the address.
+ */
     public byte[] dataCopy() {
         return data.clone();
     }
 
-    /** How many bytes its data has. */
+    /**
+ * Returns the RDATA length in bytes.
+ */
     public int dataLength() {
         return data.length;
     }
@@ -204,16 +222,20 @@ public final class ResourceRecord {
         return OBJECT_BYTES + 2 * owner.length() + data.length;
     }
 
-    /** The same as dnsjava has it, for slow paths. */
+    /**
+ * Converts to a dnsjava record. Not for hot paths.
+ */
     public Record toRecord() {
         try {
             return Record.newRecord(new Name(owner.toWire()), type, recordClass, ttl, data);
         } catch (IOException e) {
-            throw new IllegalStateException(owner + " has unreadable data of type " + type, e);
+            throw new IllegalStateException(owner + " has invalid RDATA of type " + type, e);
         }
     }
 
-    /** Whether all of it is the same; the case of the owner does not matter. */
+    /**
+ * Compares all fields, including the TTL. Ignores the case of the owner name.
+ */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ResourceRecord record
@@ -229,7 +251,9 @@ public final class ResourceRecord {
         return 31 * (31 * owner.hashCode() + type) + Arrays.hashCode(data);
     }
 
-    /** In the syntax of zone files. */
+    /**
+ * Returns the record in zone file syntax.
+ */
     @Override
     public String toString() {
         try {

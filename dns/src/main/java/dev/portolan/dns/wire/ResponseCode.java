@@ -3,7 +3,9 @@ package dev.portolan.dns.wire;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** The result codes that this server gives or passes on (RFC 6895). */
+/**
+ * The DNS response codes (RFC 6895) and their mnemonics.
+ */
 public final class ResponseCode {
     public static final int NOERROR = 0;
     public static final int FORMERR = 1;
@@ -40,13 +42,17 @@ public final class ResponseCode {
 
     private ResponseCode() {}
 
-    /** Empty where no code has this name, in capital letters. */
+    /**
+ * Returns the code for an upper-case mnemonic, or empty if it is unknown.
+ */
     public static OptionalInt named(String name) {
         Integer code = NUMBERS.get(name);
         return code == null ? OptionalInt.empty() : OptionalInt.of(code);
     }
 
-    /** {@code NXDOMAIN}, or {@code RESERVED11} where there is no name. */
+    /**
+ * Returns the mnemonic, such as {@code NXDOMAIN}, or a generic form, such as {@code RESERVED11}.
+ */
     public static String name(int code) {
         return org.xbill.DNS.Rcode.string(code);
     }

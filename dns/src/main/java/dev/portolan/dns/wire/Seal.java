@@ -1,24 +1,26 @@
 package dev.portolan.dns.wire;
 
-/** Adds a record to a reply that depends on all the rest of it: a signature of the whole. */
+/**
+ * A hook that appends a transaction signature (TSIG) to an encoded response.
+ */
 public interface Seal {
-    /** How many bytes it takes at most. */
+    /**
+ * Returns the maximum size of the signature record.
+ */
     int room();
 
     /**
-     * Appends the record, and counts it in the header.
-     *
-     * @param message the encoded reply, in a buffer that has the room
-     * @param length of the reply
-     * @return the length with the record
-     */
+ * Appends the signature record and increments ARCOUNT.
+ * @param message the encoded response, followed by {@link #room} free bytes
+ * @param length the length of the unsigned response
+ * @return the length of the signed response
+ */
     int append(byte[] message, int length);
 
     /**
-     * The seal of the next message, where a reply takes several.
-     *
-     * @param message with this seal appended
-     * @param length with this seal
-     */
+ * Returns the signer for the next message of a zone transfer.
+ * @param message the message that was just signed
+ * @param length the length including the signature
+ */
     Seal following(byte[] message, int length);
 }

@@ -1,6 +1,8 @@
 package dev.portolan.dns.wire;
 
-/** The whole message of a query that ends in a TSIG record (RFC 8945): what its signature is of. */
+/**
+ * The raw bytes of a query that ends in a TSIG record (RFC 8945), retained to verify the signature.
+ */
 public final class SignedMessage {
     private final byte[] bytes;
 
@@ -8,7 +10,9 @@ public final class SignedMessage {
         this.bytes = bytes;
     }
 
-    /** A copy. */
+    /**
+ * Returns a copy of the message.
+ */
     public byte[] toWire() {
         return bytes.clone();
     }

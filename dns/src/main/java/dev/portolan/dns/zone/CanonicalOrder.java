@@ -4,14 +4,15 @@ import dev.portolan.dns.wire.DomainName;
 
 import java.util.List;
 
-/** The order of names in a signed zone (RFC 4034 §6.1). */
+/**
+ * The canonical DNSSEC ordering of names (RFC 4034 §6.1).
+ */
 final class CanonicalOrder {
     private CanonicalOrder() {}
 
     /**
-     * A text that sorts as the name does: its labels from the right, each ended by a zero. What is
-     * as small as the end is written as two characters.
-     */
+ * Returns a string that sorts in canonical order: the labels from right to left, each terminated by a zero. The bytes 0 and 1 are escaped so that they sort after the terminator.
+ */
     static String key(DomainName name) {
         var key = new StringBuilder(name.length());
         List<String> labels = name.labelsBelow(DomainName.ROOT);

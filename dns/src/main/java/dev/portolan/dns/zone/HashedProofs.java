@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Proofs by hashes of names: NSEC3 (RFC 5155 §7.2). */
+/**
+ * Denial of existence with NSEC3 records (RFC 5155 §7.2).
+ */
 final class HashedProofs implements Proofs {
     private static final int SHA1 = 1;
 
@@ -33,12 +35,13 @@ final class HashedProofs implements Proofs {
     private final NavigableMap<String, RecordSet> chain = new TreeMap<>();
 
     /**
-     * How names are hashed.
-     *
-     * @param iterations after the first one
-     */
+ * The NSEC3 hash parameters.
+ * @param iterations the number of additional hash iterations
+ */
     private record Parameters(int iterations, ByteBuffer salt) {
-        /** NSEC3 and NSEC3PARAM records begin alike; other algorithms than SHA-1 do not exist. */
+        /**
+ * Parses the fields that NSEC3 and NSEC3PARAM share. Returns empty unless the algorithm is SHA-1, the only one defined.
+ */
         static Optional<Parameters> of(ResourceRecord record) {
             byte[] data = record.dataCopy();
             return data[0] != SHA1
@@ -61,10 +64,11 @@ final class HashedProofs implements Proofs {
     }
 
     /**
-     * @param records the NSEC3 records of the zone
-     * @param parameters its NSEC3PARAM records: of several chains, the first one's is used
-     * @throws ZoneException where no chain can be used
-     */
+ * Indexes the NSEC3 chain of a zone.
+ * @param records the NSEC3 records
+ * @param parameters the NSEC3PARAM records; the first with a matching chain is used
+ * @throws ZoneException if there is no such chain
+ */
     static Proofs of(Collection<RecordSet> records, List<ResourceRecord> parameters)
             throws ZoneException {
         for (ResourceRecord one : parameters) {
@@ -84,7 +88,7 @@ final class HashedProofs implements Proofs {
                 }
             }
         }
-        throw new ZoneException("there are NSEC3 records, but none that NSEC3PARAM speaks of");
+        throw new ZoneException("the zone has NSEC3 records, but none matches an NSEC3PARAM record");
     }
 
     @Override
@@ -95,8 +99,8 @@ final class HashedProofs implements Proofs {
     }
 
     /**
-     * Where unsigned delegations are left out (opt-out), that a name may be one is all there is.
-     */
+ * With opt-out, an unsigned delegation has no NSEC3 record, so the closest provable encloser proof is used.
+ */
     @Override
     public List<RecordSet> noType(ZoneNode node) {
         return matching(node.name())
@@ -117,10 +121,9 @@ final class HashedProofs implements Proofs {
     }
 
     /**
-     * That a name exists, and that the next longer end of {@code name} does not (RFC 5155 §7.2.1).
-     *
-     * @param encloser or one below the lowest name that has a record, where some are left out
-     */
+ * Proves that an ancestor of {@code name} exists and that the next closer name does not (RFC 5155 §7.2.1).
+ * @param encloser the closest encloser; if opt-out left it without a record, the search continues upward
+ */
     private Set<RecordSet> encloserProof(DomainName name, DomainName encloser) {
         DomainName provable = encloser;
         Optional<RecordSet> match = matching(provable);
@@ -146,7 +149,9 @@ final class HashedProofs implements Proofs {
         return Optional.ofNullable(chain.get(hash(name)));
     }
 
-    /** The chain is a ring: before the first hash comes the last one. */
+    /**
+ * Returns the record that covers the name's hash. The chain wraps around from the last hash to the first.
+ */
     private RecordSet covering(DomainName name) {
         Map.Entry<String, RecordSet> before = chain.floorEntry(hash(name));
         return before == null ? chain.lastEntry().getValue() : before.getValue();
@@ -163,7 +168,7 @@ final class HashedProofs implements Proofs {
             }
             return HEX.toString(hash);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-1", e);
+            throw new IllegalStateException("this JVM does not support SHA-1", e);
         }
     }
 }

@@ -9,7 +9,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Proofs by the names themselves: NSEC (RFC 4035 §3.1.3). */
+/**
+ * Denial of existence with NSEC records (RFC 4035 §3.1.3).
+ */
 final class NsecProofs implements Proofs {
     private final NavigableMap<String, RecordSet> chain = new TreeMap<>();
 
@@ -27,7 +29,9 @@ final class NsecProofs implements Proofs {
         return both(covering(name), covering(DomainName.below(encloser.name(), "*")));
     }
 
-    /** A name that has nothing but names below it has no NSEC record of its own. */
+    /**
+ * An empty non-terminal has no NSEC record, so the covering record is its proof.
+ */
     @Override
     public List<RecordSet> noType(ZoneNode node) {
         return covering(node.name());
@@ -43,7 +47,9 @@ final class NsecProofs implements Proofs {
         return covering(name);
     }
 
-    /** The last record that is not behind a name: its own, if it has one. */
+    /**
+ * Returns the NSEC record of the name, or else that of its canonical predecessor.
+ */
     private List<RecordSet> covering(DomainName name) {
         Map.Entry<String, RecordSet> before = chain.floorEntry(CanonicalOrder.key(name));
         return before == null ? List.of() : List.of(before.getValue());

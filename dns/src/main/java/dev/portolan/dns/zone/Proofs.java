@@ -5,11 +5,12 @@ import dev.portolan.dns.wire.DomainName;
 import java.util.List;
 
 /**
- * The records of a signed zone that prove to validators that something is not there; none where the
- * zone is not signed. Immutable.
+ * The source of a zone's NSEC or NSEC3 records for authenticated denial of existence. The proofs of an unsigned zone are empty. Immutable.
  */
 interface Proofs {
-    /** For who does not want any. */
+    /**
+ * Empty proofs, for queries without the DO bit.
+ */
     Proofs NONE =
             new Proofs() {
                 @Override
@@ -35,21 +36,23 @@ interface Proofs {
             };
 
     /**
-     * That a name does not exist, nor a wildcard that would stand for it.
-     *
-     * @param encloser the lowest name above it that exists
-     */
+ * Returns the proof that neither the name nor a matching wildcard exists.
+ * @param encloser the closest encloser
+ */
     List<RecordSet> noName(DomainName name, ZoneNode encloser);
 
-    /** That a name which exists has no record of the type that was asked for. */
+    /**
+ * Returns the proof that an existing name has no records of the queried type.
+ */
     List<RecordSet> noType(ZoneNode node);
 
     /**
-     * That a wildcard has no record of the type that was asked for, and nothing nearer to the name
-     * exists.
-     */
+ * Returns the proof that the wildcard has no records of the queried type, and that no closer match exists.
+ */
     List<RecordSet> noTypeAtWildcard(DomainName name, ZoneNode encloser, ZoneNode wildcard);
 
-    /** That a wildcard may stand for a name: nothing nearer to it exists. */
+    /**
+ * Returns the proof that a wildcard applies, because no closer match exists.
+ */
     List<RecordSet> wildcard(DomainName name, ZoneNode encloser);
 }

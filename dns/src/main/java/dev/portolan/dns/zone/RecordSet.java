@@ -6,10 +6,9 @@ import dev.portolan.dns.wire.ResourceRecord;
 import java.util.List;
 
 /**
- * All records of one type at one name.
- *
- * @param signatures the RRSIG records that cover them; none in a zone that is not signed
- * @param targets the names that the records lead to, each once
+ * An RRset: all records with the same owner and type.
+ * @param signatures the RRSIG records that cover it; empty in an unsigned zone
+ * @param targets the distinct target names in the RDATA
  */
 record RecordSet(
         int type,
@@ -22,7 +21,9 @@ record RecordSet(
         targets = List.copyOf(targets);
     }
 
-    /** The same with TTLs of at most {@code seconds}. */
+    /**
+ * Returns a copy with the TTLs of all records and signatures capped.
+ */
     RecordSet keptFor(long seconds) {
         return new RecordSet(
                 type, keptFor(records, seconds), keptFor(signatures, seconds), targets);

@@ -1,9 +1,15 @@
 package dev.portolan.dns.zone;
 
-/** Whose rules an answer follows where the two differ. */
+/**
+ * The behavior to follow in cases where CoreDNS and the RFCs disagree.
+ */
 public enum Rules {
-    /** As CoreDNS 1.14.7 answers, which is what its users have. */
+    /**
+ * Answer like CoreDNS 1.14.7. This is the default.
+ */
     COREDNS,
-    /** As the RFCs say: the plugin {@code strict}. */
+    /**
+ * Follow the RFCs. Selected by the {@code strict} directive.
+ */
     RFC
 }

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A zone in memory. Immutable; a new version of the zone is a new object. */
+/**
+ * An authoritative zone in memory. Immutable; each version is a new object.
+ */
 public final class Zone {
     private static final int SOA_NUMBERS = 20;
 
@@ -30,11 +32,10 @@ public final class Zone {
     private final ZoneHistory history;
 
     /**
-     * What the SOA record says about the zone's copies, in seconds (RFC 1035 §3.3.13).
-     *
-     * @param serial of the version, from 0 to 2^32 - 1
-     * @param minimum how long it may be kept that something does not exist
-     */
+ * The numeric fields of an SOA record, with times in seconds (RFC 1035 §3.3.13).
+ * @param serial the zone version, from 0 to 2^32 - 1
+ * @param minimum the negative caching TTL
+ */
     public record Timers(long serial, long refresh, long retry, long expire, long minimum) {
         public static Timers of(ResourceRecord soa) {
             byte[] data = soa.dataCopy();
@@ -47,12 +48,16 @@ public final class Zone {
                     Integer.toUnsignedLong(numbers.getInt()));
         }
 
-        /** Whether this version comes after that of another serial; they wrap (RFC 1982). */
+        /**
+ * Returns true if this serial is greater in serial number arithmetic (RFC 1982).
+ */
         public boolean isNewerThan(long other) {
             return (int) (serial - other) > 0;
         }
 
-        /** Whether this version comes before that of another serial. */
+        /**
+ * Returns true if this serial is smaller in serial number arithmetic (RFC 1982).
+ */
         public boolean isOlderThan(long other) {
             return (int) (other - serial) > 0;
         }
@@ -84,17 +89,17 @@ public final class Zone {
     }
 
     /**
-     * @param records in any order; what lies outside of {@code origin} is left out, but for the SOA
-     * @throws ZoneException where there is no SOA, or NSEC3 records are of no use
-     */
+ * Builds a zone.
+ * @param records the records in any order; any outside {@code origin} are ignored, except for the SOA
+ * @throws ZoneException if the SOA is missing or the NSEC3 chain is unusable
+ */
     public static Zone of(DomainName origin, List<ResourceRecord> records) throws ZoneException {
         return new ZoneBuilder(origin).build(records);
     }
 
     /**
-     * The same as the version that comes after another one, which secondaries may still have. What
-     * came before is forgotten where the serial does not rise.
-     */
+ * Returns a copy whose IXFR history continues that of the previous version. The history is empty if the serial did not increase.
+ */
     public Zone after(Zone before) {
         return with(
                 timers.isNewerThan(before.timers.serial())
@@ -107,17 +112,16 @@ public final class Zone {
     }
 
     /**
-     * The version that some changes lead to, one after the other.
-     *
-     * @throws ZoneException where they are not changes of this version
-     */
+ * Returns the version that results from applying the changes in order.
+ * @throws ZoneException if they are not based on this version
+ */
     public Zone with(List<ZoneChange> changes) throws ZoneException {
         Set<ResourceRecord> changed = new HashSet<>(withoutSoa());
         ResourceRecord newest = soa();
         for (ZoneChange change : changes) {
             long serial = Timers.of(change.before()).serial();
             if (serial != Timers.of(newest).serial()) {
-                throw new ZoneException("a change of the version " + serial + " of " + origin);
+                throw new ZoneException("cannot apply a change based on version " + serial + " of " + origin + ": the zone has another serial");
             }
             change.applyTo(changed);
             newest = change.after();
@@ -129,23 +133,23 @@ public final class Zone {
     }
 
     /**
-     * What a secondary that has the version {@code serial} needs to have this one, as an
-     * incremental transfer has it (RFC 1995 §4); empty where that version is not known any more.
-     */
+ * Returns the IXFR records that update a secondary from {@code serial} (RFC 1995 §4), or empty if that version is not in the history.
+ */
     public Optional<List<ResourceRecord>> changesSince(long serial) {
         return history.since(serial);
     }
 
-    /** The same as CoreDNS says it. */
+    /**
+ * Looks up a name with the rules of CoreDNS.
+ */
     public ZoneAnswer lookup(DomainName name, int type, boolean dnssec) {
         return lookup(name, type, dnssec, Rules.COREDNS);
     }
 
     /**
-     * What the zone has to say about a name within it.
-     *
-     * @param dnssec whether signatures and proofs are wanted
-     */
+ * Looks up a name, which must be within the zone.
+ * @param dnssec true to include signatures and denial proofs
+ */
     public ZoneAnswer lookup(DomainName name, int type, boolean dnssec, Rules rules) {
         if (!name.isWithin(origin)) {
             throw new IllegalArgumentException(name + " is not within " + origin);
@@ -165,12 +169,16 @@ public final class Zone {
         return soa.records().getFirst();
     }
 
-    /** How many records it has. */
+    /**
+ * Returns the number of records.
+ */
     public int size() {
         return records.size();
     }
 
-    /** All records as a transfer has them: the SOA first and last (RFC 5936 §2.2). */
+    /**
+ * Returns all records, with the SOA first and last (RFC 5936 §2.2).
+ */
     public List<ResourceRecord> transfer() {
         List<ResourceRecord> all = new ArrayList<>(records.size() + 1);
         all.add(soa());
@@ -187,7 +195,9 @@ public final class Zone {
         return nodes.get(name);
     }
 
-    /** The lowest name that exists above one that does not (RFC 4592 §3.3.1). */
+    /**
+ * Returns the nearest existing ancestor of a nonexistent name (RFC 4592 §3.3.1).
+ */
     ZoneNode closestEncloser(DomainName missing) {
         for (DomainName name = missing.parent(); !name.equals(origin); name = name.parent()) {
             ZoneNode node = nodes.get(name);
@@ -207,13 +217,15 @@ public final class Zone {
     }
 
     /**
-     * The SOA for answers that there is nothing: kept no longer than those may be (RFC 2308 §3).
-     */
+ * Returns the SOA for negative responses, with its TTL capped at the SOA minimum (RFC 2308 §3).
+ */
     RecordSet negativeSoa() {
         return negativeSoa;
     }
 
-    /** Whether it has nothing but its SOA and name servers. CoreDNS has no name there at all. */
+    /**
+ * Returns true if the zone has only its apex SOA and NS records. CoreDNS then returns NXDOMAIN for other types at the apex.
+ */
     boolean isBare() {
         return isBare;
     }

@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a zone says about a question.
- *
+ * The result of a zone lookup.
  * @param code a {@link dev.portolan.dns.wire.ResponseCode}
- * @param authoritative false where another zone is referred to
- * @param leadsTo the name in another zone that the last alias in {@code answers} leads to
- * @param isUnknown whether the zone has no record at all that speaks of the name
+ * @param authoritative false for a referral or a failure
+ * @param leadsTo the target of the last CNAME in {@code answers}, if it is outside the zone
+ * @param isUnknown true if the zone has no records of any type for the query name
  */
 public record ZoneAnswer(
         int code,

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Sorts records by name and type, and links the names. For one zone. */
+/**
+ * A single-use builder that groups records into RRsets and links the nodes of a {@link Zone}.
+ */
 final class ZoneBuilder {
     private final DomainName origin;
     private final Map<DomainName, Map<Integer, Gathered>> names = new HashMap<>();
@@ -25,7 +27,9 @@ final class ZoneBuilder {
         this.origin = origin;
     }
 
-    /** Records of one type at one name, on their way into a {@link RecordSet}. */
+    /**
+ * The records and signatures collected for one {@link RecordSet}.
+ */
     private static final class Gathered {
         private final List<ResourceRecord> records = new ArrayList<>(2);
         private final List<ResourceRecord> signatures = new ArrayList<>(0);
@@ -62,7 +66,7 @@ final class ZoneBuilder {
             if (soa.isEmpty()) {
                 soa = Optional.of(record);
                 kept.add(record);
-                // A SOA of another name is taken for that of the zone, as by CoreDNS 1.14.7.
+                // Like CoreDNS 1.14.7, accept the first SOA even if its owner is not the origin.
                 gathered(origin, type).records.add(record);
             }
             return;
@@ -86,11 +90,16 @@ final class ZoneBuilder {
         }
     }
 
-    /** Hashes are no names that could be asked for (RFC 5155 §7.2.8). */
+    /**
+ * Returns the builder for an NSEC3 owner. These names are stored separately because they cannot be queried (RFC 5155 §7.2.8).
+ */
     private Gathered hashed(DomainName owner) {
         return hashed.computeIfAbsent(owner, missing -> new Gathered());
     }
 
+/**
+ * Returns the builder for an RRset, and adds missing ancestors as empty non-terminals.
+ */
     private Gathered gathered(DomainName name, int type) {
         for (DomainName parent = name;
                 !parent.equals(origin) && !names.containsKey(parent);
@@ -101,7 +110,9 @@ final class ZoneBuilder {
                 .computeIfAbsent(type, missing -> new Gathered());
     }
 
-    /** Signatures of records that are not there are left out. */
+    /**
+ * Builds a node, omitting signatures that cover no records.
+ */
     private static ZoneNode node(DomainName name, Map<Integer, Gathered> sets) {
         return new ZoneNode(
                 name,
@@ -111,7 +122,9 @@ final class ZoneBuilder {
                         .toList());
     }
 
-    /** From the top down, so that a cut is known before what lies below it. */
+    /**
+ * Links parents before children, so that each node can inherit its zone cut.
+ */
     private void link(Map<DomainName, ZoneNode> nodes) {
         List<ZoneNode> fromTheTop = new ArrayList<>(nodes.values());
         fromTheTop.sort(Comparator.comparingInt(node -> node.name().labelCount()));

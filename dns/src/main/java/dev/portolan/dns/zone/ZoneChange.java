@@ -7,12 +7,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What is different between two versions of a zone (RFC 1995 §4).
- *
- * @param before the SOA record of the older version
- * @param after that of the newer one
- * @param removed records of the older version alone, without its SOA
- * @param added records of the newer version alone, without its SOA
+ * The difference between two versions of a zone, as in an IXFR (RFC 1995 §4).
+ * @param before the SOA of the older version
+ * @param after the SOA of the newer version
+ * @param removed the deleted records, without the SOA
+ * @param added the new records, without the SOA
  */
 public record ZoneChange(
         ResourceRecord before,
@@ -35,20 +34,21 @@ public record ZoneChange(
         return records.stream().filter(record -> !others.contains(record)).toList();
     }
 
-    /** How many records it takes in a transfer. */
+    /**
+ * Returns the number of records in the IXFR, including both SOAs.
+ */
     int size() {
         return removed.size() + added.size() + 2;
     }
 
     /**
-     * Makes the records of the older version those of the newer one, both without their SOA.
-     *
-     * @throws ZoneException where it takes away what is not there: it is a change of something else
-     */
+ * Applies the change in place to the older version's records, without the SOA.
+ * @throws ZoneException if a record to delete is missing, which means that the change is based on other data
+ */
     void applyTo(Set<ResourceRecord> records) throws ZoneException {
         for (ResourceRecord record : removed) {
             if (!records.remove(record)) {
-                throw new ZoneException("a change removes what is not there: " + record);
+                throw new ZoneException("the change deletes a record that is not in the zone: " + record);
             }
         }
         records.addAll(added);

@@ -2,7 +2,9 @@ package dev.portolan.dns.zone;
 
 import java.io.IOException;
 
-/** Records that are no zone that can be served; says why. */
+/**
+ * Thrown if records do not form a valid zone, or a change does not apply to it.
+ */
 public final class ZoneException extends IOException {
     private static final long serialVersionUID = 1L;
 

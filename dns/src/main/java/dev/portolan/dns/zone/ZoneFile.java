@@ -19,16 +19,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads master files (RFC 1035 §5) with {@code $ORIGIN}, {@code $TTL}, {@code $INCLUDE} and {@code
- * $GENERATE}.
+ * A reader for zone files (RFC 1035 §5). Supports {@code $ORIGIN}, {@code $TTL}, {@code $INCLUDE} and {@code $GENERATE}.
  */
 public final class ZoneFile {
     private ZoneFile() {}
 
     /**
-     * @param origin of names without a last dot, until the file says otherwise
-     * @throws IOException with file and line where the file cannot be read or understood
-     */
+ * Reads a zone file.
+ * @param origin the zone name, and the initial origin of relative names
+ * @throws IOException if the file is unreadable or invalid; syntax errors include the file and line
+ */
     public static Zone read(Path file, DomainName origin) throws IOException {
         try (InputStream text = new BufferedInputStream(Files.newInputStream(file))) {
             var records = records(new Master(file.toString(), new Name(origin.toWire())));
@@ -39,7 +39,9 @@ public final class ZoneFile {
         }
     }
 
-    /** The serial of the version that the file has now; reads no further than its SOA record. */
+    /**
+ * Returns the file's serial, reading only up to the SOA record.
+ */
     public static long serial(Path file, DomainName origin) throws IOException {
         try (var master = new Master(file.toString(), new Name(origin.toWire()))) {
             for (Record next = master.nextRecord(); next != null; next = master.nextRecord()) {
@@ -51,7 +53,9 @@ public final class ZoneFile {
         }
     }
 
-    /** The same of a text in memory. */
+    /**
+ * Parses a zone from text in zone file syntax.
+ */
     public static Zone parse(String text, DomainName origin) throws IOException {
         var input = new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
         var records = records(new Master(input, new Name(origin.toWire())));
@@ -60,7 +64,9 @@ public final class ZoneFile {
         return Zone.of(origin, records);
     }
 
-    /** The parser takes the end of a file for the end of every parenthesis. */
+    /**
+ * Rejects unclosed parentheses, which dnsjava silently closes at the end of the file.
+ */
     private static void requireClosed(InputStream text) throws IOException {
         int line = 1;
         int depth = 0;

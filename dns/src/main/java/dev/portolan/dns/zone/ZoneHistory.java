@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The last changes of a zone, the oldest first, for secondaries that have an older version.
- * Immutable.
+ * The recent changes of a zone, oldest first, for answering IXFR queries. Immutable.
  */
 record ZoneHistory(List<ZoneChange> changes) {
     static final ZoneHistory NONE = new ZoneHistory(List.of());
@@ -18,10 +17,9 @@ record ZoneHistory(List<ZoneChange> changes) {
     }
 
     /**
-     * With one more change; the oldest are forgotten.
-     *
-     * @param most records that are worth keeping: with more of them the whole zone is shorter
-     */
+ * Returns a copy with a change added, and with the oldest changes dropped to fit the limit.
+ * @param most the number of records above which a full transfer is smaller
+ */
     ZoneHistory with(ZoneChange change, int most) {
         int size = change.size();
         int first = changes.size();
@@ -37,9 +35,8 @@ record ZoneHistory(List<ZoneChange> changes) {
     }
 
     /**
-     * Everything that has changed since a version, as an incremental transfer has it (RFC 1995 §4);
-     * empty where that version is not known any more.
-     */
+ * Returns the IXFR records for all changes since a serial (RFC 1995 §4), or empty if it is not in the history.
+ */
     Optional<List<ResourceRecord>> since(long serial) {
         for (int i = 0; i < changes.size(); i++) {
             if (Zone.Timers.of(changes.get(i).before()).serial() == serial) {

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One question to a zone (RFC 1034 §4.3.2, RFC 4592, RFC 6672, RFC 4035 §3.1). Finds a name that
- * exists with one look into a hash table, any other with one for each of its labels. Where the RFCs
- * leave a choice, or CoreDNS does otherwise, it answers as CoreDNS 1.14.7.
+ * The authoritative lookup algorithm for one query (RFC 1034 §4.3.2, RFC 4592, RFC 6672, RFC 4035 §3.1). An existing name takes one hash lookup, and any other name up to one per label. Unless the rules are strict, it follows CoreDNS 1.14.7 where that differs from the RFCs.
  */
 final class ZoneLookup {
-    /** Aliases that are followed; more of them are taken for a loop. */
+    /**
+ * The limit on CNAME and DNAME records to follow. A longer chain counts as a loop.
+ */
     private static final int MOST_ALIASES = 8;
 
     private final Zone zone;
@@ -39,7 +39,9 @@ final class ZoneLookup {
         this.proofs = dnssec ? zone.proofs() : Proofs.NONE;
     }
 
-    /** What is known after a look at one name. */
+    /**
+ * The result of looking up one name: a final answer, or an alias to follow.
+ */
     private sealed interface Step {
         record Done(ZoneAnswer answer) implements Step {}
 
@@ -71,7 +73,7 @@ final class ZoneLookup {
         if (cut != null && !cut.isDelegation()) {
             return substitute(name, cut);
         }
-        // The DS record of a delegation is the parent's own (RFC 4035 §3.1.4.1).
+        // The parent zone is authoritative for a delegation's DS record (RFC 4035 §3.1.4.1).
         if (cut != null && !(type == RecordType.DS && cut == exact)) {
             return new Step.Done(referral(cut));
         }
@@ -95,7 +97,9 @@ final class ZoneLookup {
         return new Step.Alias(alias.targets().getFirst());
     }
 
-    /** For ANY, where it is answered at all, one set stands for all (RFC 8482 §4.1). */
+    /**
+ * Returns the RRset of the query type. In strict mode, an ANY query gets a single RRset (RFC 8482 §4.1).
+ */
     private @Nullable RecordSet wanted(ZoneNode node) {
         return strict && type == RecordType.ANY ? node.first() : node.set(type);
     }
@@ -113,7 +117,9 @@ final class ZoneLookup {
         return answer(ResponseCode.NOERROR, Optional.empty());
     }
 
-    /** An alias made of a DNAME record; it is not signed, the DNAME is (RFC 6672 §5.3.1). */
+    /**
+ * Adds the DNAME and a synthesized CNAME. Only the DNAME is signed (RFC 6672 §5.3.1).
+ */
     private Step substitute(DomainName name, ZoneNode owner) {
         RecordSet rule = owner.set(RecordType.DNAME);
         Optional<DomainName> target =
@@ -142,7 +148,7 @@ final class ZoneLookup {
         if (dnssec) {
             RecordSet keys = cut.set(RecordType.DS);
             put(authority, keys);
-            // CoreDNS does not prove that there is none: who wants to know asks for it.
+            // CoreDNS omits the proof that no DS exists, so validators must query for it.
             if (keys == null && strict) {
                 putProof(proofs.noType(cut));
             }
@@ -158,8 +164,9 @@ final class ZoneLookup {
     }
 
     /**
-     * @param encloser the node itself, unless that is a wildcard
-     */
+ * Builds a NODATA answer.
+ * @param encloser the same as {@code node}, unless a wildcard matched
+ */
     private ZoneAnswer noData(DomainName name, ZoneNode encloser, ZoneNode node) {
         if (isAliased && type != RecordType.NS && !strict) {
             putNameServers();
@@ -206,7 +213,9 @@ final class ZoneLookup {
                 code, false, List.of(), List.of(), List.of(), Optional.empty(), false);
     }
 
-    /** The owner is what was asked, in its own case; further names are as the zone has them. */
+    /**
+ * Adds an RRset to the answer section. Records for the query name take its letter case; alias targets keep the case of the zone.
+ */
     private void putAnswer(DomainName name, boolean isWildcard, RecordSet set) {
         boolean renamed =
                 isWildcard || (!isAliased && set.records().getFirst().owner().equals(name));
@@ -229,8 +238,8 @@ final class ZoneLookup {
     }
 
     /**
-     * The addresses of what mail, services and name servers lead to, as far as the zone has them.
-     */
+ * Adds the in-zone addresses of NS, MX, SRV, SVCB and HTTPS targets to the additional section.
+ */
     private void putAddresses(RecordSet set) {
         boolean isBinding = set.type() == RecordType.SVCB || set.type() == RecordType.HTTPS;
         if (isBinding && strict) {
@@ -256,10 +265,9 @@ final class ZoneLookup {
     }
 
     /**
-     * What a client asks next about a service: its bindings under other names, and the addresses of
-     * these (RFC 9460 §4.1). The target {@code .} is the owner itself (§2.5.2).
-     */
-    @SuppressWarnings("ReferenceEquality") // a node has each of its sets once
+ * Adds the addresses and further SVCB or HTTPS records of each target to the additional section (RFC 9460 §4.1). The target {@code .} means the owner name (§2.5.2).
+ */
+    @SuppressWarnings("ReferenceEquality") // Each RRset of a node is a single instance.
     private void putBindings(RecordSet set) {
         for (DomainName target : set.targets()) {
             ZoneNode node = zone.node(target.isRoot() ? set.records().getFirst().owner() : target);
@@ -280,7 +288,9 @@ final class ZoneLookup {
         }
     }
 
-    /** One record may prove several things: it is there once. */
+    /**
+ * Adds proof records without duplicates, because one record can be part of several proofs.
+ */
     private void putProof(List<RecordSet> proof) {
         for (RecordSet set : proof) {
             if (!authority.contains(set.records().getFirst())) {

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * A name that exists in a zone, be it only because there are names below it (an <i>empty
- * non-terminal</i>, RFC 4592 §2.2.2). Linked by {@link ZoneBuilder}, never changed after that.
+ * A name in a zone and its RRsets. An empty non-terminal has none (RFC 4592 §2.2.2). Immutable after {@link ZoneBuilder} has linked it.
  */
 final class ZoneNode {
     private final DomainName name;
@@ -23,7 +22,9 @@ final class ZoneNode {
         this.sets = sets.toArray(RecordSet[]::new);
     }
 
-    /** Puts this node below its parent, which must have been linked before. */
+    /**
+ * Links this node to its parent, which must already be linked.
+ */
     void link(ZoneNode parent, boolean isWildcard) {
         cut = parent.cutBelow != null ? parent.cutBelow : isDelegation() ? this : null;
         cutBelow = cut != null ? cut : set(RecordType.DNAME) != null ? this : null;
@@ -32,7 +33,9 @@ final class ZoneNode {
         }
     }
 
-    /** Makes this the node at the top of the zone; its NS records delegate nothing. */
+    /**
+ * Links this node as the zone apex, whose NS records are not a delegation.
+ */
     void linkAsApex() {
         cutBelow = set(RecordType.DNAME) != null ? this : null;
     }
@@ -45,12 +48,16 @@ final class ZoneNode {
         return sets.length == 0;
     }
 
-    /** Any one of its sets. */
+    /**
+ * Returns an arbitrary RRset, or null if there is none.
+ */
     @Nullable RecordSet first() {
         return sets.length == 0 ? null : sets[0];
     }
 
-    /** A name has few types: looking through them is quicker than a map. */
+    /**
+ * Returns the RRset of a type, or null. A name has few types, so a linear search is faster than a map.
+ */
     @Nullable RecordSet set(int type) {
         for (RecordSet set : sets) {
             if (set.type() == type) {
@@ -65,19 +72,22 @@ final class ZoneNode {
     }
 
     /**
-     * The node that takes this name out of the zone: the highest delegation that it is at or below,
-     * or DNAME that it is below.
-     */
+ * Returns the topmost node that redirects this name: a delegation at or above it, or a DNAME above it. Returns null if there is none.
+ */
     @Nullable ZoneNode cut() {
         return cut;
     }
 
-    /** The same for names below this one. */
+    /**
+ * Like {@link #cut()}, but for the names below this node.
+ */
     @Nullable ZoneNode cutBelow() {
         return cutBelow;
     }
 
-    /** The node {@code *} right below this one. */
+    /**
+ * Returns the child node {@code *}, or null.
+ */
     @Nullable ZoneNode wildcard() {
         return wildcard;
     }

@@ -7,9 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds the zone that a name lies in among many. Immutable.
- *
- * @param <T> what is kept for each zone
+ * An immutable map from zone names to values, with longest-suffix lookup.
+ * @param <T> the type of the values
  */
 public final class ZoneTable<T> {
     private final Map<DomainName, T> zones;
@@ -22,7 +21,9 @@ public final class ZoneTable<T> {
         return new ZoneTable<>(Map.copyOf(zones));
     }
 
-    /** What is kept for the zone that is the longest end of the name. */
+    /**
+ * Returns the value of the most specific zone that contains the name.
+ */
     public Optional<T> find(DomainName name) {
         for (DomainName zone = name; ; zone = zone.parent()) {
             T found = zones.get(zone);
@@ -32,7 +33,9 @@ public final class ZoneTable<T> {
         }
     }
 
-    /** What is kept for exactly this zone. */
+    /**
+ * Returns the value of exactly this zone.
+ */
     public Optional<T> get(DomainName zone) {
         return Optional.ofNullable(zones.get(zone));
     }

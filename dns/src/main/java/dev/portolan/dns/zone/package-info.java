@@ -1,5 +1,5 @@
 /**
- * Zones in memory: read from master files or a transfer, never changed, and asked by a pure lookup.
+ * Immutable in-memory zones, loaded from zone files or transfers, and the authoritative lookup algorithm.
  */
 @NullMarked
 package dev.portolan.dns.zone;

@@ -154,7 +154,9 @@ class CatalogFeedIT {
         assertThat(catalog().revision()).isEqualTo(store.revision());
     }
 
-    /** For all that a node knows that starts, the state on its disk may be from last year. */
+    /**
+ * A starting node cannot assume that its cache file is recent.
+ */
     @Test
     void aStateFromDiskIsAsOldAsItsLastConfirmationUntilTheNextOne(@TempDir Path folder)
             throws IOException {

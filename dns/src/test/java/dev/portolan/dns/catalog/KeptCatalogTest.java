@@ -61,7 +61,9 @@ class KeptCatalogTest {
         }
     }
 
-    /** Whatever byte is wrong, wherever the file ends. */
+    /**
+ * Truncates the file and corrupts single bytes at random offsets.
+ */
     @Test
     void aDamagedFileIsNone() throws IOException {
         assertThat(readBack(federation())).isPresent();
@@ -89,7 +91,7 @@ class KeptCatalogTest {
             Files.setLastModifiedTime(file(), FileTime.from(Instant.now().minusSeconds(7200)));
             assertThat(kept.age(Instant.now())).isGreaterThanOrEqualTo(Duration.ofHours(2));
             Files.setLastModifiedTime(file(), FileTime.from(Instant.now().plusSeconds(7200)));
-            assertThat(kept.age(Instant.now())).as("from a clock that was ahead").isZero();
+            assertThat(kept.age(Instant.now())).as("age of a file with a modification time in the future").isZero();
         }
     }
 
@@ -101,7 +103,7 @@ class KeptCatalogTest {
         KeptCatalog kept = KeptCatalog.in(file());
         kept.confirm(Instant.now());
         assertThat(kept.age(Instant.now()))
-                .as("it has confirmed nothing yet")
+                .as("age before this instance has written a catalog")
                 .isGreaterThan(Duration.ofHours(1));
 
         kept.keep(catalog);

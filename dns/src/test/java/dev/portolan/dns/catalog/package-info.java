@@ -1,4 +1,6 @@
-/** Tests beside what they test. */
+/**
+ * Tests of the catalog informer and its cache file.
+ */
 @NullMarked
 package dev.portolan.dns.catalog;
 

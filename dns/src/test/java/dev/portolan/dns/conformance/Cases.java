@@ -17,15 +17,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Reads conformance cases from the folder {@code shared} beside the repository or above it; there
- * may be none.
+ * A loader for the conformance cases in the optional {@code shared} directory, next to or above the repository.
  */
 public final class Cases {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private Cases() {}
 
-    /** A file or folder below {@code shared}, if it is there. */
+    /**
+ * Returns the path of a file or directory in {@code shared}, if it exists.
+ */
     public static Optional<Path> shared(String name) {
         String property = System.getProperty("portolan.shared", "");
         if (!property.isEmpty()) {
@@ -42,7 +43,9 @@ public final class Cases {
         return Optional.empty();
     }
 
-    /** Whether the cases are there: without them the tests that need them are skipped. */
+    /**
+ * Returns true if the cases are available. Tests that need them are skipped otherwise.
+ */
     public static boolean present() {
         return shared("spec/cases/dns-cases.json").isPresent();
     }
@@ -66,7 +69,9 @@ public final class Cases {
         return selected;
     }
 
-    /** Cases that are left out, with the reason: lines of {@code ID reason} in a resource. */
+    /**
+ * Returns the reason for each excluded case by ID, read from a resource with {@code ID reason} lines.
+ */
     public static Map<String, String> exclusions(String resource) {
         Map<String, String> reasons = new TreeMap<>();
         try (InputStream in = Cases.class.getResourceAsStream("/conformance/" + resource)) {
@@ -83,7 +88,9 @@ public final class Cases {
         return reasons;
     }
 
-    /** One line for the build's record. */
+    /**
+ * Prints a summary line to the build log.
+ */
     public static void report(String suite, int passed, int excluded) {
         System.out.println(
                 "conformance suite=" + suite + " passed=" + passed + " excluded=" + excluded);

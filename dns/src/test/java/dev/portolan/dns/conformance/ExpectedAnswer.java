@@ -24,13 +24,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a case of {@code dns-cases.json} expects of the reply to a question: the code, and each
- * section as a set. Serials are not compared, TTLs not where the case says so or has 303, nor the
- * case of names then.
- *
- * @param rcode as text
- * @param answer records in the syntax of zone files, as are those of {@code ns} and {@code extra};
- *     a missing section is not compared
+ * The response that a case in {@code dns-cases.json} expects: the rcode and the records of each section, in any order. SOA serials are ignored. TTLs are ignored if an expected TTL is 303, and {@code anyTtl} ignores both TTLs and letter case.
+ * @param rcode the mnemonic of the response code
+ * @param answer records in zone file syntax, like {@code ns} and {@code extra}; a missing section is not compared
  */
 public record ExpectedAnswer(
         String rcode,
@@ -51,7 +47,9 @@ public record ExpectedAnswer(
                 given.path("priority_weight_free").asBoolean());
     }
 
-    /** Fails where the reply, sent and read back by dnsjava, is another. */
+    /**
+ * Encodes the reply, parses it with dnsjava, and asserts that it matches.
+ */
     public void check(Query query, Reply reply) {
         try {
             ReplyEncoder encoder = new ReplyEncoder();
@@ -62,7 +60,7 @@ public record ExpectedAnswer(
             check("authority", message, Section.AUTHORITY, ns);
             check("additional", message, Section.ADDITIONAL, extra);
         } catch (IOException e) {
-            throw new AssertionError("neither side may be unreadable", e);
+            throw new AssertionError("cannot parse the actual or the expected response", e);
         }
     }
 
@@ -88,7 +86,9 @@ public record ExpectedAnswer(
         assertThat(found).as(section).containsExactlyInAnyOrderElementsOf(expected);
     }
 
-    /** A record as the cases have it: the class may be missing, and the TTL too. */
+    /**
+ * Parses a record of a case. The class and the TTL are optional.
+ */
     public static Record parse(String line) throws IOException {
         String[] words = line.split("\\s+");
         int at = 1;

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Messages as the tables of CoreDNS's own tests have them: {@code {MsgHdr, Answer, Ns, Extra}}. */
+/**
+ * Conversions from the messages in CoreDNS's Go test tables, which have the form {@code {MsgHdr, Answer, Ns, Extra}}.
+ */
 public final class GoMessage {
     private static final Map<String, Integer> CODES =
             Map.of(
@@ -30,12 +32,16 @@ public final class GoMessage {
 
     private GoMessage() {}
 
-    /** The number of a {@code dns.RcodeNameError}; success where there is none. */
+    /**
+ * Returns the rcode for a Go constant such as {@code dns.RcodeNameError}, or NOERROR if it is absent.
+ */
     public static int code(JsonNode name) {
         return CODES.get(name.asText("").replace("null", ""));
     }
 
-    /** The number of a {@code dns.TypeAAAA}. */
+    /**
+ * Returns the record type for a Go constant such as {@code dns.TypeAAAA}.
+ */
     public static int type(JsonNode name) {
         return Type.value(name.asText().replace("dns.Type", ""));
     }
@@ -50,7 +56,9 @@ public final class GoMessage {
                         records(message.path("Extra")));
     }
 
-    /** What a reply has to be like to be this message. */
+    /**
+ * Returns an expectation that matches this message.
+ */
     public static ExpectedAnswer expected(JsonNode message) {
         ObjectNode plain = JsonNodeFactory.instance.objectNode();
         plain.put("rcode", org.xbill.DNS.Rcode.string(code(message.path("MsgHdr").path("Rcode"))));

@@ -1,4 +1,6 @@
-/** Facts about CoreDNS, measured and from its tests, that this server is held against. */
+/**
+ * Support for the conformance tests, whose cases were recorded from CoreDNS or taken from its test suite.
+ */
 @NullMarked
 package dev.portolan.dns.conformance;
 

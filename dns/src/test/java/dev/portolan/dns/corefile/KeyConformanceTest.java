@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * What CoreDNS makes of the keys of server blocks, of zones, networks and addresses of upstreams.
+ * Checks that server block keys, zones, networks and upstream addresses are parsed as in CoreDNS.
  */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class KeyConformanceTest {

@@ -24,10 +24,14 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** What the real parser made of every input, words, lines and messages. */
+/**
+ * Compares tokens, line numbers and error messages with the recorded output of CoreDNS's parser.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class ParserConformanceTest {
-    /** Of these the real parser was given no list of directives. */
+    /**
+ * The kinds of cases that were recorded without a list of valid directives.
+ */
     private static final Set<String> ANY_DIRECTIVE =
             Set.of(
                     "parser-json",

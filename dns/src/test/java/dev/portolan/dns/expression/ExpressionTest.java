@@ -88,21 +88,21 @@ class ExpressionTest {
             quoteCharacter = '~',
             textBlock =
                     """
-                    ~~                          | unexpected the end at character 1
+                    ~~                          | unexpected end of input at character 1
                     invalid expression          | unknown name invalid at character 1
-                    name() = 'a'                | unknown sign '=' at character 8
-                    name() ==                   | unexpected the end at character 10
+                    name() = 'a'                | unexpected character '=' at character 8
+                    name() ==                   | unexpected end of input at character 10
                     name == 'a'                 | name is a function: name() at character 1
-                    1 + 'a'                     | no + between int and string at character 3
-                    name() == 1                 | no == between string and int at character 8
-                    name() and true             | no and between string and bool at character 8
+                    1 + 'a'                     | cannot apply + to int and string at character 3
+                    name() == 1                 | cannot apply == to string and int at character 8
+                    name() and true             | cannot apply and to string and bool at character 8
                     nonsense(1)                 | unknown function nonsense at character 1
                     incidr('1.2.3.4')           | incidr takes 2 arguments, not 1 at character 1
-                    incidr(1, '1.2.3.4/8')      | int where string is needed at character 1
-                    'a' matches '('             | a regular expression that cannot be read
-                    # > 1                       | # stands for an element
-                    'a                          | a string without its end at character 1
-                    (1 + 2                      | unexpected the end at character 7
+                    incidr(1, '1.2.3.4/8')      | expected string, got int at character 1
+                    'a' matches '('             | invalid regular expression
+                    # > 1                       | # is valid only inside a predicate
+                    'a                          | unterminated string at character 1
+                    (1 + 2                      | unexpected end of input at character 7
                     1 2                         | unexpected '2' at character 3
                     """)
     void isRefusedWithItsPlace(String text, String message) {
@@ -130,7 +130,7 @@ class ExpressionTest {
     void depthHasALimit() {
         assertThatExceptionOfType(ExpressionException.class)
                 .isThrownBy(() -> Expression.compile("(".repeat(100_000), VOCABULARY))
-                .withMessageStartingWith("too deep");
+                .withMessageStartingWith("expression is nested too deeply");
     }
 
     @Test

@@ -1,4 +1,6 @@
-/** Expressions, from their text to their values. */
+/**
+ * Tests of expression parsing and evaluation.
+ */
 @NullMarked
 package dev.portolan.dns.expression;
 

@@ -60,7 +60,6 @@ class ClusterFeedTest {
         assertThat(feed.index().podsAt(address)).isEmpty();
     }
 
-    /** Whatever the order of changes, the index is that of the objects that are left. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void equalsAnIndexMadeAnew(long seed) {

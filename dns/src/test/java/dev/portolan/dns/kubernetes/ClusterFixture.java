@@ -18,7 +18,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Makes Kubernetes objects of what CoreDNS's tests keep in place of them. */
+/**
+ * A builder of Kubernetes objects for DNS tests. Objects are written inline or converted from CoreDNS's test fixtures.
+ */
 public final class ClusterFixture {
     private static final JsonMapper TERSE =
             JsonMapper.builder()
@@ -39,7 +41,9 @@ public final class ClusterFixture {
 
     private final List<Document> objects = new ArrayList<>();
 
-    /** The cluster of a fixture of {@code dns-fixtures.json}, with these namespaces. */
+    /**
+ * Loads a fixture from {@code dns-fixtures.json} and adds the given namespaces.
+ */
     public static ClusterFixture of(String fixture, List<String> namespaces) {
         JsonNode data = Cases.read("dns-fixtures.json").path("fixtures").path(fixture).path("data");
         var cluster = new ClusterFixture();
@@ -65,7 +69,9 @@ public final class ClusterFixture {
         return cluster;
     }
 
-    /** Every object that has {@code field}, however deep it lies in lists and maps. */
+    /**
+ * Searches nested lists and maps, and visits every JSON object that has {@code field}.
+ */
     private static void each(JsonNode node, String field, Consumer<JsonNode> use) {
         if (node.isObject() && node.has(field)) {
             use.accept(node);
@@ -74,12 +80,16 @@ public final class ClusterFixture {
         }
     }
 
-    /** Tells of all objects. */
+    /**
+ * Sends every object to the listener as a watch event.
+ */
     public void tell(KubernetesSource.Listener listener) {
         objects.forEach(object -> listener.present(type(object), object));
     }
 
-    /** Tells of them at once, and of nothing later. */
+    /**
+ * Returns a source that delivers all objects, syncs immediately, and sends no later changes.
+ */
     public KubernetesSource source() {
         return (wanted, listener) -> {
             tell(listener);
@@ -96,7 +106,9 @@ public final class ClusterFixture {
         return index;
     }
 
-    /** The key of the only object. */
+    /**
+ * Returns the object's key, for a fixture with a single object.
+ */
     ResourceKey key() {
         return ObjectReader.key(type(objects.getFirst()), objects.getFirst());
     }
@@ -110,12 +122,10 @@ public final class ClusterFixture {
     }
 
     /**
-     * Any object.
-     *
-     * @param path {@code NAMESPACE/NAME}
-     * @param content all but the metadata, as JSON without quotes around field names; and {@code
-     *     labels}
-     */
+ * Adds an object.
+ * @param path {@code NAMESPACE/NAME}
+ * @param content the object without metadata, as lenient JSON; a top-level {@code labels} field becomes {@code metadata.labels}
+ */
     public ClusterFixture object(String kind, String path, String content) {
         String[] parts = path.split("/");
         return add(
@@ -162,7 +172,7 @@ public final class ClusterFixture {
     private void serviceImport(JsonNode service) {
         String name = service.path("Name").asText();
         String namespace = service.path("Namespace").asText();
-        String known = name.isEmpty() ? "svc1" : name; // one fixture has lost it
+        String known = name.isEmpty() ? "svc1" : name; // one fixture omits the name
         add(
                 "ServiceImport",
                 namespace,
@@ -177,8 +187,9 @@ public final class ClusterFixture {
     }
 
     /**
-     * @param cluster that it was imported from, or empty
-     */
+ * Adds an EndpointSlice.
+ * @param cluster the source cluster of an imported slice, otherwise empty
+ */
     private void slice(JsonNode slice, String cluster) {
         String service = slice.path("Index").asText().replaceAll("\\..*", "");
         String namespace = slice.path("Namespace").asText();
@@ -221,7 +232,9 @@ public final class ClusterFixture {
                                 .put("podIP", pod.path("ip").asText()));
     }
 
-    /** CoreDNS keeps a port of -1 where none is declared. */
+    /**
+ * Copies ports, skipping the -1 that CoreDNS uses for a service without ports.
+ */
     private static void ports(JsonNode from, ArrayNode to) {
         for (JsonNode port : from) {
             if (port.path("Port").asInt() >= 0) {

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 class HashTrieTest {
-    /** Many keys share a hash, and many more its first bits. */
+    /**
+ * A key with only 300 distinct hash codes, to force full and partial collisions.
+ */
     private record Key(int number) {
         @Override
         public int hashCode() {

@@ -33,7 +33,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** How CoreDNS takes names apart, calls endpoints, and what it finds behind a name. */
+/**
+ * Checks name parsing, endpoint labels, metadata and service lookup against CoreDNS's test tables.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class NamePartsConformanceTest {
     private static final Map<String, String> EXCLUDED = Cases.exclusions("kubernetes-excluded.txt");
@@ -214,7 +216,9 @@ class NamePartsConformanceTest {
         return target.address().getHostAddress() + " " + key(target.labels(), zone);
     }
 
-    /** As etcd's plugin keeps names: {@code /c/test/interwebs/svc/testns/svc1}. */
+    /**
+ * Formats a name as a key of CoreDNS's etcd plugin, such as {@code /c/test/interwebs/svc/testns/svc1}.
+ */
     private static String key(List<String> labels, DomainName zone) {
         return "/c/"
                 + String.join("/", zone.labelsBelow(DomainName.ROOT).reversed())

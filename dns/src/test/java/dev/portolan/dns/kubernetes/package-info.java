@@ -1,4 +1,6 @@
-/** Tests of the names of a Kubernetes cluster. */
+/**
+ * Tests of the index and name lookup behind Kubernetes cluster DNS.
+ */
 @NullMarked
 package dev.portolan.dns.kubernetes;
 

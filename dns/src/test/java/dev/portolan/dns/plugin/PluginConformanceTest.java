@@ -36,7 +36,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What CoreDNS's own tests say of the plugins that need no other: their tables, row by row. */
+/**
+ * Runs CoreDNS's table-driven tests for the plugins that do not depend on other plugins.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class PluginConformanceTest {
     private static final Set<String> KINDS =
@@ -71,7 +73,7 @@ class PluginConformanceTest {
             case "metrics" -> metrics(given.json(), row);
             case "whoami" -> whoami(row);
             case "query" -> hosts(given.json());
-            default -> throw new AssertionError("nobody knows how to run this: " + given);
+            default -> throw new AssertionError("unsupported kind of case: " + given);
         }
         PASSED.incrementAndGet();
     }
@@ -118,7 +120,9 @@ class PluginConformanceTest {
         assertThat(OnePlugin.of("any").ask(query, request -> NOTHING)).isSameAs(NOTHING);
     }
 
-    /** Three tables: which queries and which replies concern it, and what it makes of them. */
+    /**
+ * Handles three tables: the queries that dns64 intercepts, the responses that it translates, and the translation result.
+ */
     private static void dns64(JsonNode row) {
         List<Query> asked = new ArrayList<>();
         Request.Whole whole =
@@ -197,11 +201,13 @@ class PluginConformanceTest {
         assertThat(records).hasSize(aliases + addresses + row.path("mx" + section).asInt());
     }
 
-    /** Draws one number, where the sum of the weights is as expected. */
+    /**
+ * A generator that returns a fixed number, and asserts that the bound is the sum of the weights.
+ */
     private record Drawn(int sum, int number) implements RandomGenerator {
         @Override
         public long nextLong() {
-            throw new AssertionError("only weights are drawn by");
+            throw new AssertionError("expected only calls to nextInt(bound)");
         }
 
         @Override
@@ -211,7 +217,9 @@ class PluginConformanceTest {
         }
     }
 
-    /** Its own test looks at the names of SOA records only. */
+    /**
+ * Compares only the owner names of SOA records, as CoreDNS's test does.
+ */
     private static void local(JsonNode json, JsonNode row) {
         Query query = query(json.path("qname").asText(), Type.value(json.path("qtype").asText()));
         Reply reply = OnePlugin.of("local").ask(query, request -> NOTHING);
@@ -233,7 +241,9 @@ class PluginConformanceTest {
         return record.withTtl(0).toString();
     }
 
-    /** The rows of this table are queries to one server, one after another. */
+    /**
+ * Replays the earlier rows too, because CoreDNS's test sends all rows to one server.
+ */
     private static void metrics(JsonNode json, JsonNode row) {
         OnePlugin prometheus = OnePlugin.of("prometheus");
         Request request = Requests.of(query(row.path("qname").asText(), RecordType.A));

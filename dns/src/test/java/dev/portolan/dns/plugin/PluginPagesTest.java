@@ -17,7 +17,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The manual pages: every plugin has one, and its examples can be served. */
+/**
+ * Checks that every plugin has a manual page with valid Corefile examples.
+ */
 class PluginPagesTest {
     private static final Path FOLDER = Path.of("src/main/java/dev/portolan/dns/plugin");
     private static final Pattern EXAMPLE = Pattern.compile("(?s)~~~\\n(.*?)~~~");
@@ -49,7 +51,9 @@ class PluginPagesTest {
                                 .allMatch(problem -> isOfAMissingFile(problem.message())));
     }
 
-    /** The files that examples name are not there. */
+    /**
+ * Returns true for the expected errors about files that exist only in the examples.
+ */
     private static boolean isOfAMissingFile(String problem) {
         return Stream.of("No such file", "/var/lib/", "/etc/").anyMatch(problem::contains);
     }

@@ -25,7 +25,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** Which directives CoreDNS takes and which it refuses, for the plugins that there are. */
+/**
+ * Checks that each supported plugin accepts and rejects the same directives as in CoreDNS.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class SetupConformanceTest {
     private static final Map<String, String> EXCLUDED = Cases.exclusions("setup-excluded.txt");
@@ -33,7 +35,9 @@ class SetupConformanceTest {
 
     @TempDir static Path folder;
 
-    /** CoreDNS's tests find these files beside them. */
+    /**
+ * Creates the files that CoreDNS's tests refer to.
+ */
     @BeforeAll
     static void writeFiles() throws Exception {
         new Certificates(folder).issue("server", "EC");
@@ -75,9 +79,8 @@ class SetupConformanceTest {
 
     record Case(JsonNode json) {
         /**
-         * Some tables of CoreDNS's cache have the lines of its block only, and that of erratic
-         * misspells its name.
-         */
+ * Returns the input as a complete directive. Some of CoreDNS's cache tests contain only the block body, and its erratic test misspells the plugin name.
+ */
         String text() {
             String input =
                     json.path("input")

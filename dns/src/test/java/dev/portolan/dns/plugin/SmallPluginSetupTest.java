@@ -10,9 +10,13 @@ import dev.portolan.dns.fixture.OnePlugin;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is said about faults in directives, and where. */
+/**
+ * Tests the error messages and line numbers for invalid directives.
+ */
 class SmallPluginSetupTest {
-    /** A slash begins a new line of the Corefile; the directive itself stands on line 2. */
+    /**
+ * In the table, a slash is a line break. The directive starts on line 2.
+ */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -23,11 +27,11 @@ class SmallPluginSetupTest {
                     acl { / block net 10.0.0 / }              | 3 | illegal CIDR notation "10.0.0"
                     acl { / block type net 10.0.0.1 / }       | 3 | no token specified in 'type'
                     bind noone                                | 2 | not a valid IP address or interface name: noone
-                    bufsize 100                               | 2 | is not from 512 to 4096
+                    bufsize 100                               | 2 | must be between 512 and 4096
                     cancel 0                                  | 2 | longer than 0
                     dns64 { / prefix 64:ff9b::/104 / }        | 3 | is not a network of IPv6
                     dns64 { / prefix 64:ff9b::/97 / }         | 3 | invalid prefix length
-                    erratic { / drop -1 / }                   | 3 | -1 is not from 0
+                    erratic { / drop -1 / }                   | 3 | -1 must be between 0
                     errors { / consolidate 1m (?!a)b / }      | 3 | not a regular expression
                     errors { / consolidate 1m a loud / }      | 3 | unknown log level argument in consolidate: loud
                     header { / response set / }               | 3 | at least one should be provided

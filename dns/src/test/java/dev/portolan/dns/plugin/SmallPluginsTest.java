@@ -29,7 +29,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
-/** Plugins of a few lines, each by what it does to one query. */
+/**
+ * Tests the small plugins, each in isolation.
+ */
 class SmallPluginsTest {
     private static final DomainName NAME = DomainName.parse("www.example.org.");
     private static final Query QUERY = Query.of(NAME, RecordType.A);
@@ -39,7 +41,9 @@ class SmallPluginsTest {
             ResourceRecord.name(NAME, RecordType.NS, 60, DomainName.parse("ns.example.org."));
     private static final ResourceRecord SOA = ResourceRecord.soa(NAME, 60, NAME, NAME, 1, 60);
 
-    /** The flags that the client gets for a query with or without RD. */
+    /**
+ * Each row has a rule, the query's RD bit, and the expected response flags.
+ */
     @ParameterizedTest
     @CsvSource(
             textBlock =
@@ -108,7 +112,9 @@ class SmallPluginsTest {
         assertThat(whoami(QUERY)).containsExactly(RecordType.A, RecordType.SRV);
     }
 
-    /** The types of what the client is told. */
+    /**
+ * Returns the record types in whoami's response.
+ */
     private static List<Integer> whoami(Query query) {
         return OnePlugin.of("whoami").ask(query, request -> Reply.silence("next")).all().stream()
                 .map(ResourceRecord::type)
@@ -164,10 +170,10 @@ class SmallPluginsTest {
                         .map(reply ->
                                 reply.delivery() == Reply.Delivery.NOBODY
                                         ? "dropped"
-                                        : reply.truncated() ? "cut" : "whole")
+                                        : reply.truncated() ? "truncated" : "whole")
                         .toList();
 
-        assertThat(fates).containsExactly("dropped", "whole", "cut", "dropped", "cut", "whole");
+        assertThat(fates).containsExactly("dropped", "whole", "truncated", "dropped", "truncated", "whole");
     }
 
     @Test

@@ -22,13 +22,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Which thread a query is answered on. */
+/**
+ * Checks that a plugin chain never blocks an I/O thread.
+ */
 class BlockTest {
     private static final Request KNOWN = request("known.example.");
     private static final Request UNKNOWN = request("unknown.example.");
 
     private final Plugin remembering =
-            new Named("remembering") {
+            new Named("caching") {
                 @Override
                 public boolean answersAtOnce(Request request) {
                     return request.query().name().equals(KNOWN.query().name());
@@ -40,7 +42,7 @@ class BlockTest {
                 }
             };
     private final Plugin asking =
-            new Named("asking") {
+            new Named("forwarding") {
                 @Override
                 public boolean mayBlock() {
                     return true;
@@ -77,14 +79,16 @@ class BlockTest {
 
     @Test
     void aListenerNeverWaits() throws Exception {
-        assertThat(onListener(KNOWN).source()).isEqualTo("remembering");
+        assertThat(onListener(KNOWN).source()).isEqualTo("caching");
         assertThatExceptionOfType(ExecutionException.class)
                 .isThrownBy(() -> onListener(UNKNOWN))
                 .withCauseInstanceOf(MustWait.class);
-        assertThat(block.serve(UNKNOWN).source()).isEqualTo("asking");
+        assertThat(block.serve(UNKNOWN).source()).isEqualTo("forwarding");
     }
 
-    /** A plugin before it may count the failures of others. */
+    /**
+ * An earlier plugin may count the exceptions of later ones.
+ */
     @Test
     void toNeedAThreadIsNoFailure() {
         var failures = new AtomicInteger();

@@ -54,7 +54,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Clients that send too much, stall, or read no replies. */
+/**
+ * Tests the limits on clients that send too much, stall, or do not read their responses.
+ */
 @Timeout(60)
 class ClientLimitsIT {
     private static final InetSocketAddress LOOPBACK =

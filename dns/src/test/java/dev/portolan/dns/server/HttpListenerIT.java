@@ -29,7 +29,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
-/** HTTP in clear text, as behind something that ends TLS. */
+/**
+ * Tests DNS over HTTP in plaintext, as used behind a proxy that terminates TLS.
+ */
 @Timeout(60)
 class HttpListenerIT {
     private static final Listening ONE_CONNECTION =
@@ -105,7 +107,7 @@ class HttpListenerIT {
             HttpResponse<String> refused = client.send(wrong, HttpResponse.BodyHandlers.ofString());
 
             assertThat(refused.statusCode()).isEqualTo(400);
-            assertThat(send(client).statusCode()).as("the connection goes on").isEqualTo(200);
+            assertThat(send(client).statusCode()).as("the connection is still usable").isEqualTo(200);
         } finally {
             listener.close();
         }

@@ -34,7 +34,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Questions that are asked again and again over UDP, which are answered from what was sent. */
+/**
+ * Tests the response cache with repeated UDP queries.
+ */
 @Timeout(120)
 class KeptAnswersIT {
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -50,7 +50,9 @@ import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** The change from one Corefile to the next, while clients go on asking. */
+/**
+ * Tests Corefile reloads under continuous query load.
+ */
 @Timeout(120)
 class ReloadIT {
     private static final int CHANGES = 30;

@@ -30,10 +30,14 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** Server blocks for networks: which addresses they are asked for. */
+/**
+ * Checks that reverse lookups reach server blocks with CIDR keys as in CoreDNS.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class ReverseRoutingConformanceTest {
-    /** The key of the server block, by the name of CoreDNS's test. */
+    /**
+ * The server block key that each CoreDNS test uses.
+ */
     private static final Map<String, String> KEYS =
             Map.of(
                     "TestClasslessReverse", "192.168.1.0/25:0",

@@ -28,7 +28,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The change from one Corefile to the next, on sockets that stay. */
+/**
+ * Checks that reloads keep the bound addresses.
+ */
 @Timeout(60)
 class RunningServerIT {
     private RunningServer server;

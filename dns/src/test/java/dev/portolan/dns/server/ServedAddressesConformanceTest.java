@@ -22,7 +22,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** Where CoreDNS serves what, which zones are in each other's way, and what it says of them. */
+/**
+ * Checks listener grouping, zone conflicts and the startup banner against CoreDNS.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class ServedAddressesConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();

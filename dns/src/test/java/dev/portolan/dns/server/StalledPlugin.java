@@ -14,12 +14,16 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 
-/** Answers when the test lets it, as a plugin that asks others does. */
+/**
+ * A test plugin that blocks until it is released, like a forwarder with a slow upstream.
+ */
 final class StalledPlugin implements Plugin {
     private final CountDownLatch released = new CountDownLatch(1);
     private final Semaphore waiting = new Semaphore(0);
 
-    /** Serves {@code slow.} with this plugin and {@code quick.} with one that answers at once. */
+    /**
+ * Returns a responder that serves {@code slow.} with this plugin and answers {@code quick.} immediately.
+ */
     Responder responder() {
         Map<DomainName, List<ZoneRouter.Served>> blocks = new HashMap<>();
         blocks.put(DomainName.parse("slow."), served(this));
@@ -36,7 +40,9 @@ final class StalledPlugin implements Plugin {
         released.countDown();
     }
 
-    /** Returns when so many queries more have come here. */
+    /**
+ * Blocks until {@code count} more queries have reached the plugin.
+ */
     void awaitQueries(int count) throws InterruptedException {
         waiting.acquire(count);
     }

@@ -30,7 +30,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** DNS over TCP as RFC 7766 wants it. */
+/**
+ * Tests DNS over TCP against RFC 7766.
+ */
 @Timeout(60)
 class TcpListenerIT {
     private final StalledPlugin slow = new StalledPlugin();
@@ -169,7 +171,7 @@ class TcpListenerIT {
         Message[] many = new Message[1000];
         Arrays.fill(many, query(1, "a.quick."));
 
-        // Nothing more is read from such a client, so that what it sends waits until it is cut off.
+        // The server stops reading, so the client's write blocks until the connection is closed.
         assertThatThrownBy(
                         () -> {
                             while (true) {

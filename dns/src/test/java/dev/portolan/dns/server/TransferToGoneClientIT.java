@@ -34,13 +34,17 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A zone of many messages whose client is given up before the zone is there. */
+/**
+ * Tests a large zone transfer whose connection closes before the first message is ready.
+ */
 @Timeout(60)
 class TransferToGoneClientIT {
     private static final DomainName ZONE = DomainName.parse("large.");
     private static final int RECORDS = 400_000;
 
-    /** Has its zone when the client is gone, and counts the transfers that came to an end. */
+    /**
+ * A plugin that returns its zone only after the disconnect, and counts completed transfers.
+ */
     private static final class LargeZone implements Plugin {
         private final CountDownLatch gone = new CountDownLatch(1);
         private final AtomicInteger sent = new AtomicInteger();
@@ -86,7 +90,7 @@ class TransferToGoneClientIT {
         }
         zone.gone.countDown();
 
-        // It would take a tenth of that to go through all of the zone.
+        // Encoding the whole zone would take about a tenth of this time.
         await().during(Duration.ofSeconds(1)).until(() -> zone.sent.get() == 0);
         listener.close();
     }

@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** DNS cookies and the limit on replies, at times that the test chooses. */
+/**
+ * Tests DNS cookies and response rate limiting with a controlled clock.
+ */
 class UdpGuardTest {
     private static final String SECRET = "e5e973e5a6b2a43f48e7dc849e37bfcf";
     private static final String CLIENT_COOKIE = "2464c4abcf10c957";
@@ -122,7 +124,7 @@ class UdpGuardTest {
         Files.writeString(file, "none");
         assertThatThrownBy(() -> UdpSettings.of(true, Optional.of(file), 5))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(file + ": the secret of DNS cookies must be");
+                .hasMessageContaining(file + ": the DNS cookie secret must be");
     }
 
     private UdpGuard guard(UdpSettings settings) {
@@ -138,7 +140,9 @@ class UdpGuardTest {
                 new SplittableRandom(1));
     }
 
-    /** With a cookie, or without EDNS where it is empty. */
+    /**
+ * Returns a query with the given cookie, or without EDNS if the cookie is empty.
+ */
     private static Query query(String cookie) {
         Query query = Query.of(DomainName.parse("example.com."), RecordType.A);
         return cookie.isEmpty()

@@ -45,7 +45,9 @@ class UdpListenerIT {
         }
     }
 
-    /** The client takes packets from there alone. */
+    /**
+ * A connected client accepts packets only from the address that it queried.
+ */
     @Test
     @EnabledOnOs(OS.LINUX)
     void anAnswerThatWaitedComesFromTheAddressThatWasAsked() throws Exception {

@@ -23,7 +23,9 @@ class ZoneRouterTest {
     private static final DomainName ORG = DomainName.parse("org.");
     private static final DomainName EXAMPLE = DomainName.parse("example.org.");
 
-    /** Answers with its name, and knows that of every query. */
+    /**
+ * A plugin that puts its name in every reply and in the request metadata.
+ */
     private record Named(String name) implements Plugin {
         @Override
         public void describe(Request request) {

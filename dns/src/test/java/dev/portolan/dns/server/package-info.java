@@ -1,4 +1,6 @@
-/** The server in front of the plugins: which block gets a query. */
+/**
+ * Tests of the listeners, query routing and reloads.
+ */
 @NullMarked
 package dev.portolan.dns.server;
 

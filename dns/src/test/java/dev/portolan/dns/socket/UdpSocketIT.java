@@ -28,7 +28,9 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Both kinds of socket do the same, with clients of the JDK at the other end. */
+/**
+ * Tests both {@link UdpSocket} implementations against JDK clients.
+ */
 @Timeout(60)
 @EnabledOnOs(OS.LINUX)
 class UdpSocketIT {
@@ -120,7 +122,9 @@ class UdpSocketIT {
         }
     }
 
-    /** The client takes no packet from elsewhere. */
+    /**
+ * A connected client accepts packets only from the address that it queried.
+ */
     @ParameterizedTest
     @CsvSource({
         "IPV6, 127.0.0.7",
@@ -153,14 +157,18 @@ class UdpSocketIT {
         }
     }
 
-    /** In a network whose packets have 1500 bytes at most, as those of Ethernet. */
+    /**
+ * Uses Ethernet's MTU of 1500 bytes.
+ */
     @Test
     void aReplyThatIsTooLargeForTheNetworkGoesInPieces() throws Exception {
         assertThat(inOwnNetwork("ip link set lo mtu 1500 up", LargeReplies.class))
-                .isEqualTo("BatchSocket: 3000 1200 3000\n");
+                .isEqualTo(BatchSocket.class.getSimpleName() + ": 3000 1200 3000\n");
     }
 
-    /** Loopback has but one address of IPv6 otherwise. */
+    /**
+ * Needs a network namespace, because loopback normally has only one IPv6 address.
+ */
     @Test
     void repliesOverIpv6ComeFromTheAddressThatWasAsked() throws Exception {
         String addresses =
@@ -170,13 +178,15 @@ class UdpSocketIT {
                 .isEqualTo("/2001:db8:0:0:0:0:0:2 was asked\nab\n");
     }
 
-    /** What a program prints in a network of its own. */
+    /**
+ * Runs a main class in a new network namespace and returns its output.
+ */
     private static String inOwnNetwork(String setUp, Class<?> program) throws Exception {
         ExternalPrograms.require("bash");
         ExternalPrograms.require("ip");
 
         assumeThat(System.getProperty("user.name"))
-                .as("a network of its own needs root")
+                .as("a network namespace requires root")
                 .isEqualTo("root");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return Tool.run(
@@ -193,7 +203,9 @@ class UdpSocketIT {
                 program.getName());
     }
 
-    /** Asks one address from another, and says what came back. */
+    /**
+ * A program that sends a packet between two local addresses and prints the responses.
+ */
     static final class ReplyFromSecondAddress {
         public static void main(String[] arguments) throws IOException {
             var from = new InetSocketAddress("2001:db8::1", 0);
@@ -212,7 +224,9 @@ class UdpSocketIT {
         }
     }
 
-    /** Sends large and small replies to itself, and says how many bytes came. */
+    /**
+ * A program that sends large and small responses to itself and prints the received sizes.
+ */
     static final class LargeReplies {
         public static void main(String[] arguments) throws IOException {
             try (UdpSocket socket = UdpSocket.open(ANY_PORT);
@@ -257,7 +271,7 @@ class UdpSocketIT {
     @EnumSource
     void closingWakesWhoWaits(Kind kind) throws Exception {
         UdpSocket socket = kind.open(ANY_PORT);
-        AtomicReference<Throwable> seen = new AtomicReference<>(new AssertionError("no end"));
+        AtomicReference<Throwable> seen = new AtomicReference<>(new AssertionError("receive did not throw"));
         Thread reader =
                 Thread.ofPlatform()
                         .daemon()
@@ -268,7 +282,7 @@ class UdpSocketIT {
                                 seen.set(e);
                             }
                         });
-        Thread.sleep(50); // until it waits; it may as well come later
+        Thread.sleep(50); // Lets the reader block first; either order must work.
         socket.close();
         reader.join();
 

@@ -76,15 +76,15 @@ class TemplateTest {
             quoteCharacter = '~',
             textBlock =
                     """
-                    a {{ .Name            ; an action without its end at character 3
+                    a {{ .Name            ; unclosed action at character 3
                     {{ if .Truth }}a      ; no {{end}} for {{if}} at character 1
                     a{{ end }}            ; unexpected {{end}} at character 2
                     {{ nonsense 1 }}      ; unknown function nonsense at character 4
                     {{ $x }}              ; unknown variable $x at character 4
-                    {{ }}                 ; a value is missing at character 1
+                    {{ }}                 ; missing value at character 1
                     {{ template "a" }}    ; template is not available in Portolan at character 1
-                    {{ "a" "b" }}         ; a value that takes no arguments has some at character 1
-                    {{ (1 }}              ; a parenthesis without its end at character 4
+                    {{ "a" "b" }}         ; cannot pass arguments to a non-function at character 1
+                    {{ (1 }}              ; unclosed parenthesis at character 4
                     """)
     void isRefusedWithItsPlace(String template, String message) {
         assertThatExceptionOfType(TemplateException.class)

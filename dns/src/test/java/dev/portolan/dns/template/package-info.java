@@ -1,4 +1,6 @@
-/** Templates, from their text to what they are filled in with. */
+/**
+ * Tests of Go template parsing and execution.
+ */
 @NullMarked
 package dev.portolan.dns.template;
 

@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** How CoreDNS puts names together, takes them apart and reads addresses from them. */
+/**
+ * Checks joining names, trimming zones and parsing reverse names against CoreDNS.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class NameConformanceTest {
     private static final Set<String> KINDS = Set.of("name-join", "trim-zone", "reverse-name");

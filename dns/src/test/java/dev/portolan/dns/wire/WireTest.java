@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The wire, with dnsjava at the other end. */
+/**
+ * Tests the decoder and the encoder against dnsjava.
+ */
 class WireTest {
     private static final DomainName NAME = DomainName.parse("cart.boutique.svc.clusterset.local.");
 
@@ -121,7 +123,9 @@ class WireTest {
         assertThat(Arrays.copyOf(encoder.buffer(), again)).isEqualTo(before);
     }
 
-    /** What an earlier message left in the buffer looks like the rest of such a name. */
+    /**
+ * Stale bytes from an earlier message can look like a suffix of the name being written.
+ */
     @Test
     void namesOfEqualLabelsAreWrittenWhole() {
         var encoder = new ReplyEncoder();

@@ -1,4 +1,6 @@
-/** Tests beside what they test. */
+/**
+ * Tests of the DNS wire format.
+ */
 @NullMarked
 package dev.portolan.dns.wire;
 

@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where CoreDNS's tables say that aliases lead, and where they go round. */
+/**
+ * Checks DNAME substitution and alias loops against CoreDNS's test tables.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class AliasConformanceTest {
     static List<JsonNode> substitutions() {

@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What people get wrong in zone files, and what they are told: the file, the line, the reason. */
+/**
+ * Tests the error messages for common mistakes in zone files.
+ */
 class BadZoneFileTest {
     private static final String SOA = "@ 60 IN SOA ns hostmaster 1 2 3 4 5\n";
 

@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** Versions of a zone, and the way from one to another (RFC 1995). */
+/**
+ * Tests the zone differences and history that IXFR uses (RFC 1995).
+ */
 class ZoneChangeTest {
     private static final DomainName ORIGIN = DomainName.parse("example.org.");
 
@@ -58,10 +60,9 @@ class ZoneChangeTest {
                 .hasMessageContaining("version 1");
         assertThatThrownBy(() -> first().with(List.of(other)))
                 .isInstanceOf(ZoneException.class)
-                .hasMessageContaining("not there");
+                .hasMessageContaining("not in the zone");
     }
 
-    /** A secondary that has any known version arrives at the newest one. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void changesLeadFromEachKnownVersionToTheNewest(long seed) throws IOException {

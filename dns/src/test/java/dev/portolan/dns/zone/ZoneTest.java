@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Beside the conformance cases: what they do not have, and what must not be done. */
+/**
+ * Tests the zone lookups and invalid zones that the conformance cases do not cover.
+ */
 class ZoneTest {
     private static final DomainName ORIGIN = DomainName.parse("example.org.");
     private static final String ZONE =
@@ -68,7 +70,9 @@ class ZoneTest {
                 .isEqualTo(types);
     }
 
-    /** RFC 6672, table 1. */
+    /**
+ * The examples are from RFC 6672, table 1.
+ */
     @ParameterizedTest
     @CsvSource({
         "com.,              example.com.,   example.net.,   ''",
@@ -179,7 +183,7 @@ class ZoneTest {
                                         + " 5dbb6bpqm6nbkufjdfn90luil64t0hoj A\n",
                                 ORIGIN))
                 .isInstanceOf(ZoneException.class)
-                .hasMessageContaining("none that NSEC3PARAM speaks of");
+                .hasMessageContaining("none matches an NSEC3PARAM record");
     }
 
     private ZoneAnswer ask(String name, int type) {

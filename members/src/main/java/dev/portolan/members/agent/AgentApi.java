@@ -4,16 +4,19 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What the agent asks of its own member's API. Blocking with a deadline; throws {@link
- * dev.portolan.model.cluster.MemberException} when the API did not answer or refused.
+ * The agent's operations on the API server of its own member cluster. Calls block up to a timeout, and throw {@link dev.portolan.model.cluster.MemberException} if the server is unreachable or rejects the request.
  */
 public interface AgentApi {
     /** Renews the heartbeat Lease, or creates it. */
     void renewHeartbeat(Instant now);
 
-    /** The peers to probe; empty while nobody has published any. */
+    /**
+ * Returns the peers to probe; empty until the control cluster has published the list.
+ */
     List<Peer> readPeers();
 
-    /** Replaces the report. */
+    /**
+ * Replaces the probe results in the report ConfigMap.
+ */
     void writeReport(AgentReport report);
 }

@@ -1,14 +1,17 @@
 package dev.portolan.members.agent;
 
 /**
- * Holds the agent where its machine stands still: the simulator's way to freeze what runs inside a
- * member.
+ * A hook through which the simulator pauses an agent while its simulated member cluster is frozen.
  */
 @FunctionalInterface
 public interface AgentGate {
-    /** A machine that never stands still. */
+    /**
+ * A gate that never pauses the agent.
+ */
     AgentGate OPEN = () -> {};
 
-    /** Returns once the machine runs. */
+    /**
+ * Blocks while the agent is paused.
+ */
     void awaitRunning() throws InterruptedException;
 }

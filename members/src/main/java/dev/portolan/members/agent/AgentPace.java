@@ -3,14 +3,13 @@ package dev.portolan.members.agent;
 import java.time.Duration;
 
 /**
- * How often the agent does what.
- *
- * @param heartbeat between renewals of the Lease
- * @param probe between probes of one peer
- * @param report between looks at whether the report is worth writing
- * @param peers between readings of the list of peers
- * @param requestTimeout of one request or probe
- * @param window how many probes the percentiles are taken over
+ * The intervals and timeouts of the member agent.
+ * @param heartbeat the time between renewals of the Lease
+ * @param probe the time between probes of one peer
+ * @param report the time between checks for a changed report
+ * @param peers the time between reads of the peer list
+ * @param requestTimeout the limit for one API request or probe
+ * @param window the number of recent probes from which percentiles are computed
  */
 public record AgentPace(
         Duration heartbeat,
@@ -28,7 +27,9 @@ public record AgentPace(
                     Duration.ofSeconds(5),
                     31);
 
-    /** Shows a changed delay within seconds: for the demo. */
+    /**
+ * Short intervals for the demo, which show a latency change within seconds.
+ */
     public static final AgentPace DEMO =
             new AgentPace(
                     Duration.ofMillis(500),

@@ -9,9 +9,9 @@ import java.util.Optional;
 
 /**
  * The content of an agent's report ConfigMap.
- *
- * @param latency measured round trips
- * @param unreachable members that do not answer probes
+ * @param latency the round-trip times to other members
+ * @param unreachable the members that do not respond to probes
+ * @param agent the agent's probe address and the result of its DNS check
  */
 public record AgentReport(
         List<LatencySample> latency, List<ClusterName> unreachable, Optional<AgentStatus> agent) {

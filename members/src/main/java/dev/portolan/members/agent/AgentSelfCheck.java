@@ -64,7 +64,9 @@ public final class AgentSelfCheck {
         }
     }
 
-    /** The text is stable across retries, since each change is a write to the replicated log. */
+    /**
+ * Returns the reason why the lookup fails, or an empty string. The text is stable across retries, because each change is a write to the replicated log.
+ */
     private String dnsError() throws InterruptedException {
         try {
             List<String> records =

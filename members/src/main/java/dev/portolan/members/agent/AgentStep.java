@@ -14,12 +14,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Decides the agent's next heartbeats, probes and reports. Pure. */
+/**
+ * The state machine of the member agent, which schedules heartbeats, latency probes and reports. Pure: {@link MemberAgent} executes its effects.
+ */
 final class AgentStep {
     /**
-     * Samples older than this many probe intervals are no longer reported: the peer has stopped
-     * answering.
-     */
+ * The age, in probe cycles, at which a sample is no longer reported because the peer has stopped responding.
+ */
     private static final int STALE_PROBES = 20;
 
     private final AgentPace pace;
@@ -29,13 +30,12 @@ final class AgentStep {
     }
 
     /**
-     * What the agent knows.
-     *
-     * @param due when each peer is probed next
-     * @param probing peers with a probe under way
-     * @param reach whether each peer's gateway answers
-     * @param reported what was written last
-     */
+ * The agent's state between steps.
+ * @param due the time of each peer's next probe
+ * @param probing the peers with a probe in flight
+ * @param reach the reachability of each peer
+ * @param reported the last report that was written
+ */
     record State(
             Map<ClusterName, Peer> peers,
             Map<ClusterName, LatencyWindow> windows,
@@ -138,7 +138,7 @@ final class AgentStep {
         }
         if (!now.isBefore(peersDue)) {
             effects.add(new ReadPeers());
-            peersDue = now.plus(untilJoined()); // and an answer says when next
+            peersDue = now.plus(untilJoined()); // a successful read reschedules this
         }
         if (!now.isBefore(reportDue)) {
             AgentReport report = new AgentReport(samples(state, now), lost(state));
@@ -170,7 +170,9 @@ final class AgentStep {
                 effects);
     }
 
-    /** An agent without peers has just joined, so it reads the list more often. */
+    /**
+ * Returns the shorter interval at which the peer list is read while it is empty or unreadable, as it is just after joining.
+ */
     private Duration untilJoined() {
         return pace.peers().compareTo(pace.probe()) < 0 ? pace.peers() : pace.probe();
     }
@@ -209,9 +211,8 @@ final class AgentStep {
     }
 
     /**
-     * A probe has ended. What is measured for the first time is reported at once, together with
-     * what is being measured for the first time beside it, and so is a peer that is lost or back.
-     */
+ * Records the end of a probe. A change of reachability is reported immediately. So is a peer's first measurement, once no other first probe is in flight.
+ */
     private State probed(
             State state,
             ClusterName peer,
@@ -277,9 +278,8 @@ final class AgentStep {
     }
 
     /**
-     * Every new measurement counts here: the report stays inside the member, and its age shows that
-     * probing goes on.
-     */
+ * Returns true for any difference, even jitter. The report is stored only in the member, and its timestamps show that probing continues.
+ */
     private static boolean worthWriting(AgentReport before, AgentReport now) {
         return !before.equals(now);
     }

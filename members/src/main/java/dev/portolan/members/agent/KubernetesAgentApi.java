@@ -20,7 +20,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The agent's objects in its member, over the member's Kubernetes API. */
+/**
+ * The {@link AgentApi} that uses the Kubernetes API of the agent's own member cluster.
+ */
 public final class KubernetesAgentApi implements AgentApi {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesAgentApi.class);
     private static final String FIELD_MANAGER = "portolan-agent";
@@ -30,8 +32,8 @@ public final class KubernetesAgentApi implements AgentApi {
     private final MemberConnection connection;
 
     /**
-     * @param connection to the agent's own cluster; the caller closes it
-     */
+ * @param connection the connection to the agent's own cluster; the caller closes it
+ */
     public KubernetesAgentApi(MemberConnection connection) {
         this.self = connection.member();
         this.connection = connection;
@@ -61,9 +63,8 @@ public final class KubernetesAgentApi implements AgentApi {
     }
 
     /**
-     * The peers in the text of {@code peers.json}, without {@code self}; entries that do not parse
-     * are left out.
-     */
+ * Parses {@code peers.json} and omits {@code self}. Parsing stops at the first invalid entry.
+ */
     static List<Peer> parsePeers(String json, ClusterName self) {
         List<Peer> peers = new ArrayList<>();
         try {
@@ -88,7 +89,9 @@ public final class KubernetesAgentApi implements AgentApi {
         apply("api/v1", AgentObjects.REPORT, object, FIELD_MANAGER);
     }
 
-    /** Writes the status as a field manager of its own, so that the probe results stay. */
+    /**
+ * Writes the status under a separate field manager, so that the apply does not remove the probe results.
+ */
     void writeStatus(AgentStatus status) {
         ObjectNode object = object("v1", "ConfigMap", AgentObjects.REPORT);
         object.withObject("/data").put(AgentObjects.STATUS_KEY, Json.tree(status).toString());
@@ -136,7 +139,9 @@ public final class KubernetesAgentApi implements AgentApi {
         return object;
     }
 
-    /** Kubernetes' MicroTime: always six digits of a second. */
+    /**
+ * Formats a Kubernetes MicroTime, which always has six fractional digits.
+ */
     private static String micros(Instant now) {
         Instant micros = now.truncatedTo(ChronoUnit.MICROS);
         return java.time.format.DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'")

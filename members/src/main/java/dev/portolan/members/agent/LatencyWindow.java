@@ -9,18 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The newest round trips to one peer. Immutable. Percentiles are by nearest rank: the value that at
- * least that share of the window does not exceed, always one that was measured.
- *
- * @param capacity how many are kept
- * @param millis the oldest first
- * @param newest when the last one was measured
+ * A sliding window of round-trip times to one peer. Percentiles use the nearest-rank method, so they are always measured values. Immutable.
+ * @param capacity the maximum number of samples
+ * @param millis the round-trip times, oldest first
+ * @param newest the time of the latest measurement
  */
 public record LatencyWindow(int capacity, List<Double> millis, Optional<Instant> newest) {
     public LatencyWindow {
         if (capacity < 1) {
             throw new IllegalArgumentException(
-                    "a window holds at least one sample, not " + capacity);
+                    "latency window capacity must be at least 1, not " + capacity);
         }
         millis = List.copyOf(millis);
     }
@@ -30,9 +28,8 @@ public record LatencyWindow(int capacity, List<Double> millis, Optional<Instant>
     }
 
     /**
-     * The window with one more; the oldest falls out. Round trips that are no time at all are left
-     * out.
-     */
+ * Returns the window with a sample added, evicting the oldest if it is full. Negative and non-finite values are ignored.
+ */
     public LatencyWindow plus(double roundTripMillis, Instant at) {
         if (!Double.isFinite(roundTripMillis) || roundTripMillis < 0) {
             return this;
@@ -44,7 +41,9 @@ public record LatencyWindow(int capacity, List<Double> millis, Optional<Instant>
         return new LatencyWindow(capacity, kept, Optional.of(at));
     }
 
-    /** What to report of this window; empty where nothing was measured. */
+    /**
+ * Returns the median and the 99th percentile, or empty if the window has no samples.
+ */
     public Optional<LatencySample> sample(ClusterName to) {
         return newest.map(
                 at -> new LatencySample(to, percentile(0.50), percentile(0.99), millis.size(), at));

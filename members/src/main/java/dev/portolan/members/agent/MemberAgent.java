@@ -13,8 +13,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * The heartbeat and probe loop of one member's agent. It outlives failures of the API server and of
- * peers; {@link #close} ends it.
+ * The heartbeat and latency probe loop of a member cluster's agent. It drives {@link AgentStep} on a virtual thread until {@link #close}, and survives failures of the API server and of peers.
  */
 public final class MemberAgent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAgent.class);

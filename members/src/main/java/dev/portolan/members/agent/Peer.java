@@ -7,10 +7,9 @@ import dev.portolan.model.cluster.MemberCluster;
 import java.util.Optional;
 
 /**
- * A probe target in another member: one entry of {@code peers.json}.
- *
+ * The target of latency probes in another member cluster: one entry of {@code peers.json}.
  * @param address an IP address
- * @param port an HTTP port; any answer to {@code GET /healthz} counts
+ * @param port an HTTP port; any response to {@code GET /healthz} is a success
  * @param agent true if the target is the member's agent, false if it is its gateway
  */
 public record Peer(ClusterName name, String address, int port, boolean agent) {
@@ -26,9 +25,8 @@ public record Peer(ClusterName name, String address, int port, boolean agent) {
     }
 
     /**
-     * Returns a member's gateway, or else its agent. A dead agent in a Ready member is no target:
-     * its silence says nothing about the network.
-     */
+ * Returns the member's gateway, or else its agent. A dead agent in a Ready member is not returned, because failed probes would be mistaken for a network fault.
+ */
     public static Optional<Peer> of(MemberCluster member) {
         return member.spec()
                 .gateway()

@@ -76,7 +76,9 @@ public final class PeerProbe {
                 .onFailure(_ -> request.connection().close());
     }
 
-    /** A node refuses connections while its agent restarts, which must not move any traffic. */
+    /**
+ * Treats a connection that an agent's node refuses as inconclusive. This happens while the agent restarts, and must not move traffic.
+ */
     private static AgentStep.Input failed(Peer peer, Throwable failure) {
         LOG.debug("event=probe-failed peer={} reason=\"{}\"", peer.name(), failure.getMessage());
         boolean refused =

@@ -1,16 +1,16 @@
 package dev.portolan.members.agent;
 
 /**
- * Whether a peer's gateway answers. That changes after {@link #PROBES} probes in a row that say
- * otherwise, so that a single lost packet moves no traffic.
- *
- * @param lost what is believed
- * @param against how many probes in a row have said otherwise
+ * The reachability of a peer, with hysteresis. The state flips only after {@link #PROBES} consecutive probes contradict it, so that a single lost packet moves no traffic.
+ * @param lost true if the peer is considered unreachable
+ * @param against the number of consecutive probes that contradict the current state
  */
 record Reach(boolean lost, int against) {
     static final int PROBES = 3;
 
-    /** Of a peer that was never probed. */
+    /**
+ * The initial state, which counts as reachable.
+ */
     static final Reach UNKNOWN = new Reach(false, 0);
 
     Reach after(boolean answered) {

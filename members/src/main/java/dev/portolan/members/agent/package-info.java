@@ -1,7 +1,5 @@
 /**
- * The program inside each member: renews its heartbeat, measures the round trips to the other
- * members, writes them down in the member itself. Needs nothing from the control cluster and goes
- * on without it.
+ * The agent that runs in each member cluster. It renews a heartbeat Lease, measures round-trip times to the other members, and stores the results in its own cluster, so it keeps working while the control cluster is down.
  */
 @NullMarked
 package dev.portolan.members.agent;

@@ -9,9 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether one apply may overwrite the object that the member has. Pure.
- *
- * @param adopting whether the MemberCluster allows taking over objects of other federations
+ * Decides whether an apply may overwrite an existing object in a member cluster, based on its owner and revision. Pure.
+ * @param adopting whether the MemberCluster allows adopting objects of other federations
  */
 record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConnection.Guard {
     private static final String TAKE_OVER = Adoption.ANNOTATION + "=true to take it over";
@@ -46,7 +45,9 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConn
                                 + TAKE_OVER);
     }
 
-    /** A shared object stays the member's even after it has got this federation's label. */
+    /**
+ * Forces a shared object, such as a Namespace, only if it has the adoption annotation. The federation label alone does not transfer its ownership.
+ */
     @Override
     public boolean mayForce(Document existing) {
         return !Marks.isShared(apply.key()) || Adoption.isAllowedBy(existing);
@@ -58,10 +59,7 @@ record ApplyGuard(ApplyPlan.Apply apply, boolean adopting) implements MemberConn
                         Marks.revision(existing)
                                 .filter(theirs -> theirs.isAfter(ours))
                                 .map(theirs ->
-                                        "the member has revision "
-                                                + theirs
-                                                + ", which is after "
-                                                + ours));
+                                        "the member has revision " + theirs + ", which is newer than " + ours));
     }
 
     /**

@@ -10,12 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The writes that one member needs, and the reasons for those that have to wait.
- *
- * @param applies in the order of their tiers
- * @param deletes in the reverse order of their tiers
- * @param waiting the reason why each of these objects is left as it is
- * @param baselines for objects last written by an earlier leader, the differences that are no drift
+ * The writes that bring one member cluster to its desired state, and the reasons for deferred writes.
+ * @param applies the objects to apply, in {@link Tier} order
+ * @param deletes the objects to delete, in reverse tier order
+ * @param waiting the reason for each object whose apply or delete is deferred
+ * @param baselines for objects last written by an earlier leader, the differing field paths that do not count as drift
  */
 public record ApplyPlan(
         List<Apply> applies,
@@ -32,13 +31,12 @@ public record ApplyPlan(
     }
 
     /**
-     * One object to send.
-     *
-     * @param body without the term
-     * @param reason new, changed, or the drifted paths
-     * @param cached the member's copy on which the plan is based
-     * @param autoscaled whether an autoscaler in the member owns {@code spec.replicas}
-     */
+ * One server-side apply.
+ * @param body the manifest, without the term annotation
+ * @param reason the text for the log: new, changed, or the drifted paths
+ * @param cached the object in the informer cache on which the plan is based
+ * @param autoscaled whether an autoscaler in the member owns {@code spec.replicas}
+ */
     public record Apply(
             ResourceKey key,
             Document body,

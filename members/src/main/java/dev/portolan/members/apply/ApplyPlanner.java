@@ -23,7 +23,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Decides what one member is sent and what it loses. Deterministic; for one thread. */
+/**
+ * Compares the desired state with a member cluster's objects, and plans the applies and deletes. Deterministic; not thread-safe.
+ */
 final class ApplyPlanner {
     private final FederationUid federation;
     private final BodyCache bodies;
@@ -34,9 +36,9 @@ final class ApplyPlanner {
     }
 
     /**
-     * @param settled differences that the member itself made right after it was sent an object;
-     *     they are no drift
-     */
+ * Plans one pass.
+ * @param settled for each object, the field paths that the member's API server changed when it was applied; they do not count as drift
+ */
     ApplyPlan plan(World world, Map<ResourceKey, Set<String>> settled) {
         bodies.startPass();
         Input input = new Input(world, settled, new HashMap<>());
@@ -78,7 +80,7 @@ final class ApplyPlanner {
                                         leaving.add(key.namespace());
                                         waiting.put(
                                                 key,
-                                                "leaves when its replicas elsewhere are ready");
+                                                "will be removed when its replicas in other members are ready");
                                         difference(input, intent, replicas, present)
                                                 .ifPresent(applies::add);
                                     }
@@ -118,7 +120,9 @@ final class ApplyPlanner {
         return new ApplyPlan(applies, deletes, waiting, input.baselines());
     }
 
-    /** An object that cannot be planned waits, which keeps its copy and shows in its Placement. */
+    /**
+ * Wraps the planning of one object so that a failure or an oversized namespace only marks it as waiting. Its copy stays, and its Placement shows the reason.
+ */
     private static BiConsumer<ResourceKey, Intent> settingAside(
             World world,
             Map<ResourceKey, String> waiting,
@@ -142,8 +146,8 @@ final class ApplyPlanner {
             Map<ResourceKey, Set<String>> baselines) {}
 
     /**
-     * A Namespace follows its objects if it has labels or annotations to carry, or to take back.
-     */
+ * Plans the Namespace of propagated objects, if it has labels or annotations to add or remove.
+ */
     private Optional<ApplyPlan.Apply> namespace(Input input, Namespace namespace) {
         World world = input.world();
         StoredObject template = world.intents().namespaces().get(namespace);
@@ -178,7 +182,7 @@ final class ApplyPlanner {
         ResourceKey key = intent.key();
         MemberFacts facts = input.world().facts();
         if (!facts.synced().contains(key.type()) && !facts.unwatchable().containsKey(key.type())) {
-            waiting.put(key, "waits for the member's list of " + key.type());
+            waiting.put(key, "waits for the initial list of " + key.type() + " from the member");
             return;
         }
         if (present == null && key.type().equals(ResourceType.JOBS)) {
@@ -211,10 +215,7 @@ final class ApplyPlanner {
         if (later.isPresent()) {
             waiting.put(
                     key,
-                    "the member has revision "
-                            + later.get()
-                            + ", which is after "
-                            + intent.template().revision());
+                    "the member has revision " + later.get() + ", which is newer than " + intent.template().revision());
             return;
         }
         difference(input, intent, replicas, present).ifPresent(applies::add);
@@ -223,7 +224,8 @@ final class ApplyPlanner {
     private Optional<ApplyPlan.Apply> difference(
             Input input, Intent intent, int replicas, @Nullable Document present) {
         World world = input.world();
-        // The digest of an autoscaled workload covers its share, so that scaling sends nothing.
+        // Render an autoscaled workload with its assigned replicas, so that autoscaling changes no
+        // digest and causes no apply.
         int sent =
                 world.facts().autoscalers().containsKey(intent.key())
                         ? intent.shares().getOrDefault(world.member(), replicas)
@@ -267,10 +269,12 @@ final class ApplyPlanner {
                 : Optional.of("was changed in the member at " + String.join(", ", drift));
     }
 
-    /** Returns the reason to keep an object that no placement asks for, or empty to delete it. */
+    /**
+ * Returns the reason to keep an object that is no longer placed on this member, or empty to delete it.
+ */
     private static Optional<String> orphan(Input input, ResourceKey key, Set<Namespace> leaving) {
         if (Marks.isShared(key)) {
-            return Optional.of("is left to the member: others may use it");
+            return Optional.of("is not deleted, because other users of the member may depend on it");
         }
         Document present = input.world().present().get(key);
         if (present != null && Marks.isImport(present)) {
@@ -285,7 +289,7 @@ final class ApplyPlanner {
             return Optional.of("keeps its data until the claim is deleted from the federation");
         }
         if (!Intent.isWorkload(key.type()) && leaving.contains(key.namespace())) {
-            return Optional.of("is used until the workloads have left");
+            return Optional.of("is kept until the workloads of its namespace have moved");
         }
         return Optional.empty();
     }

@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The state machine of an applier: combines the plan with backoff and recent writes. No I/O. */
+/**
+ * The state machine of a {@link ManifestApplier}. It adds per-object backoff to the plan, and remembers recent writes so that a lagging informer cache does not cause them to be repeated. No I/O.
+ */
 final class ApplyStep {
     /** Bounds the time for which one namespace's backlog delays the next pass. */
     static final int MAX_WRITES_PER_NAMESPACE = 128;
@@ -37,13 +39,12 @@ final class ApplyStep {
     }
 
     /**
-     * What an applier remembers of its member.
-     *
-     * @param failures the last failure of each object that has not been written since
-     * @param waiting from the last plan
-     * @param recent what the watch is behind on
-     * @param settled see {@link ApplyPlanner#plan}
-     */
+ * The applier's state between steps.
+ * @param failures the last failure of each object that has not been written since
+ * @param waiting the deferred objects of the last plan, with their reasons
+ * @param settled the field paths that do not count as drift; see {@link ApplyPlanner#plan}
+ * @param recent the writes that the informer cache may not show yet
+ */
     record State(
             Map<ResourceKey, Failure> failures,
             Map<ResourceKey, String> waiting,
@@ -60,19 +61,19 @@ final class ApplyStep {
     }
 
     /**
-     * @param attempts failed ones in a row
-     * @param again not before then, unless what is to be sent changes
-     * @param content digest of what was to be sent; empty for a removal
-     */
+ * The backoff state of an object whose write failed.
+ * @param attempts the number of consecutive failures
+ * @param again the earliest retry, unless the manifest changes
+ * @param content the digest of the manifest; empty for a delete
+ */
     record Failure(int attempts, Instant again, String content, String message) {}
 
     /**
-     * What a write has just done, which the watch may not have shown yet.
-     *
-     * @param live the object as it is now; empty where it was removed
-     * @param replaced the cached object before the write; a repair of drift keeps its digest
-     * @param until after this time the watch is believed again, whatever it shows
-     */
+ * A successful write that overrides the informer cache until the watch delivers it.
+ * @param live the object after the write; empty after a delete
+ * @param replaced the cached object before the write, needed because a drift repair does not change the digest
+ * @param until the time after which the cache is trusted again in any case
+ */
     record Recent(Optional<Document> live, Optional<Document> replaced, Instant until) {}
 
     sealed interface Input {}
@@ -103,7 +104,9 @@ final class ApplyStep {
     record CarryOut(List<ApplyPlan.Apply> applies, List<ResourceKey> deletes, boolean hasBacklog)
             implements Effect {}
 
-    /** Tell people once that an object is not as it should be. */
+    /**
+ * Records a warning event for a failed write. Repeated failures with the same message are reported once.
+ */
     record Report(ResourceKey key, String message) implements Effect {}
 
     record Next(State state, List<Effect> effects) {}
@@ -157,7 +160,8 @@ final class ApplyStep {
         Map<ResourceKey, Set<String>> settled = new HashMap<>(state.settled());
         settled.keySet().retainAll(world.present().keySet());
         settled.putAll(plan.baselines());
-        // Later differences are drift even if they look like a dropped zero value.
+        // Set an empty baseline, so that later differences are drift even if they look like a
+        // dropped zero value.
         world.present().keySet().stream()
                 .filter(key -> !plan.waiting().containsKey(key))
                 .forEach(key -> settled.putIfAbsent(key, Set.of()));

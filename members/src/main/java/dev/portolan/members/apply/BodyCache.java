@@ -9,15 +9,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Remembers rendered templates between passes. Rendering takes five deep copies and a SHA-256, and
- * every pass needs the digest of every object. For one thread.
+ * A cache of the manifests rendered from templates. Rendering takes five deep copies and a SHA-256, and every pass needs the digest of every object. Not thread-safe.
  */
 public final class BodyCache {
     private final FederationUid federation;
     private Map<Variant, Rendered> current = new HashMap<>();
     private Map<Variant, Rendered> previous = new HashMap<>();
 
-    /** Ordered by key, which keeps the maps fast if the hash codes of names collide. */
+    /**
+ * Comparable, so that {@code HashMap} stays fast if the hash codes of names collide.
+ */
     private record Variant(ResourceKey key, Map<String, String> storageClasses, int replicas)
             implements Comparable<Variant> {
         @Override
@@ -38,7 +39,9 @@ public final class BodyCache {
         current = new HashMap<>();
     }
 
-    /** Returns the same as {@link Intent#body}. */
+    /**
+ * Returns the result of {@link Intent#body}, from the cache if the template is unchanged.
+ */
     public Document body(Intent intent, Map<String, String> storageClasses, int replicas) {
         var variant = new Variant(intent.key(), storageClasses, replicas);
         Rendered known =

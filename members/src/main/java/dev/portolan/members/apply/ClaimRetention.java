@@ -7,11 +7,9 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 
 /**
- * Protects the claims of a StatefulSet with {@code whenDeleted: Delete} that loses its share. Its
- * copy is stopped at 0 replicas, and deleted only with the template. Pure.
- *
- * <p>Switching to {@code Retain} before a delete would not do: Kubernetes updates the owner
- * references only of claims that have a pod.
+ * Protects the PersistentVolumeClaims of a StatefulSet with {@code whenDeleted: Delete} that is no longer placed on a member. The member's copy is scaled to zero, and deleted only with the template. Pure.
+ * 
+ * <p>Switching to {@code Retain} before a delete is not enough: Kubernetes updates the owner references only of claims that have a pod.
  */
 public final class ClaimRetention {
     static final String REASON = "is stopped and keeps its claims until the StatefulSet is deleted";
@@ -34,7 +32,9 @@ public final class ClaimRetention {
                 && world.intents().templateExists().test(key);
     }
 
-    /** Returns the body that stops a copy. It needs no intent, since the policy may be gone. */
+    /**
+ * Returns the manifest that scales a copy to zero. It is built from the copy, because the policy and its Placement may be gone.
+ */
     static Document stopped(Document copy, FederationUid federation) {
         Document body =
                 TemplateBody.of(copy)

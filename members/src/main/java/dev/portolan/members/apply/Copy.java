@@ -1,16 +1,14 @@
 package dev.portolan.members.apply;
 
 /**
- * A workload's copy in one member, as far as a move depends on it.
- *
- * @param replicas that it is scaled to there
- * @param ready how many of them are ready
+ * The replica counts of a workload in one member cluster, which {@link MoveRule} uses to pace a move.
+ * @param replicas the number that the workload is scaled to in the member
+ * @param ready the number of ready replicas
  */
 public record Copy(int replicas, int ready) {
     /**
-     * Returns the copy as an autoscaler sizes it: once all its pods are ready, it fills the share
-     * that was last applied to it.
-     */
+ * Returns the counts for an autoscaled workload. Once all its pods are ready, it counts as providing all replicas assigned to the member, even if the autoscaler runs fewer.
+ */
     public Copy autoscaled(int appliedShare) {
         return replicas > 0 && ready >= replicas
                 ? new Copy(replicas, Math.max(ready, appliedShare))

@@ -11,11 +11,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
-/** Compares an object in a member with the body that was sent. Only sent fields count. Pure. */
+/**
+ * Finds the fields in which a live object in a member cluster differs from the applied manifest. Fields that the manifest does not set are ignored. Pure.
+ */
 final class Drift {
     static final String REPLICAS = "spec.replicas";
 
-    /** A member is read in its preferred version, and a status write raises the revision. */
+    /**
+ * Paths that differ without drift: objects are read in the member's preferred API version, and a status update raises the template's revision.
+ */
     private static final Set<String> IGNORED =
             Set.of("apiVersion", "metadata.annotations." + Marks.REVISION);
 
@@ -72,7 +76,9 @@ final class Drift {
         }
     }
 
-    /** Servers rewrite quantities: {@code 1000m} becomes {@code 1}. */
+    /**
+ * Compares as text, then as quantities, because API servers normalize {@code 1000m} to {@code 1}.
+ */
     private static boolean sameScalar(String sent, String live) {
         if (sent.equals(live)) {
             return true;

@@ -12,10 +12,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One template and the members that should have it.
- *
- * @param asked how many replicas were asked for over the federation; 0 for objects without pods
- * @param shares replicas by member; 0 for an object without replicas that goes there
+ * A template (an object stored in the control cluster) and the member clusters to which it must be propagated.
+ * @param asked the replicas requested across the federation; 0 for objects without pods
+ * @param shares the replicas assigned to each target member; 0 for objects without replicas
  */
 public record Intent(StoredObject template, int asked, Map<ClusterName, Integer> shares) {
     private static final Set<ResourceType> SCALED =
@@ -41,20 +40,23 @@ public record Intent(StoredObject template, int asked, Map<ClusterName, Integer>
         return Marks.revision(copy).filter(template.created()::isAfter).isPresent();
     }
 
-    /** Whether its pods are what a placement divides. */
+    /**
+ * Returns true if the template is of a type that runs pods.
+ */
     public boolean isWorkload() {
         return isWorkload(key().type());
     }
 
-    /** Whether objects of a type run pods of their own. */
+    /**
+ * Returns true if objects of the type run pods.
+ */
     public static boolean isWorkload(ResourceType type) {
         return WORKLOADS.contains(type);
     }
 
     /**
-     * Whether a copy here must have stopped before one may start elsewhere: its pods write to
-     * claims.
-     */
+ * Returns true if the pods mount PersistentVolumeClaims, so that a move must stop the old copy before it starts the new one.
+ */
     boolean hasSingleWriter() {
         Document content = template.content();
         if (!content.items("spec", "volumeClaimTemplates").isEmpty()) {
@@ -64,7 +66,9 @@ public record Intent(StoredObject template, int asked, Map<ClusterName, Integer>
                 .anyMatch(volume -> volume.has("persistentVolumeClaim"));
     }
 
-    /** What a member is sent, marks included but for the term, which the write adds. */
+    /**
+ * Renders the manifest for a member, with all {@link Marks} except the term, which is added on write.
+ */
     public Document body(StorageClassMap classes, int replicas, FederationUid federation) {
         Document content = classes.applyTo(TemplateBody.of(template.content()));
         Document scaled =

@@ -22,12 +22,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What all members together should have by the placements in force. Immutable.
- *
- * @param byKey templates that are placed, or follow something that is
- * @param templateExists whether a template is there, placed or not
+ * The objects that all member clusters should have according to the current Placements. Immutable.
+ * @param byKey the placed templates and their dependencies
+ * @param templateExists tests whether a template exists, placed or not
  * @param namespaces the Namespace objects of the templates in {@code byKey}
- * @param holds the namespaces in which applies or deletes wait
+ * @param holds the namespaces in which applies or deletes are suspended
  */
 public record Intents(
         Map<ResourceKey, Intent> byKey,
@@ -39,7 +38,9 @@ public record Intents(
         namespaces = Map.copyOf(namespaces);
     }
 
-    /** Intents whose namespaces have no objects of their own. */
+    /**
+ * Creates a desired state without Namespace objects or holds.
+ */
     public Intents(Map<ResourceKey, Intent> byKey, Predicate<ResourceKey> templateExists) {
         this(byKey, templateExists, Map.of());
     }
@@ -51,17 +52,14 @@ public record Intents(
         this(byKey, templateExists, namespaces, NamespaceHolds.NONE);
     }
 
-    /** Returns the same intents with other holds. */
     public Intents with(NamespaceHolds others) {
         return new Intents(byKey, templateExists, namespaces, others);
     }
 
     /**
-     * Adds the placements up. A template that is placed and follows another goes to both's members;
-     * a placement whose template is gone asks for nothing.
-     *
-     * @param definitions the CustomResourceDefinitions that are templates here
-     */
+ * Merges the Placements. A template that is both placed and a dependency goes to the union of the members. Templates that no longer exist are skipped.
+ * @param definitions the CustomResourceDefinitions stored in the control cluster
+ */
     public static Intents of(
             List<Placement> placements,
             List<Document> definitions,
@@ -97,9 +95,8 @@ public record Intents(
     }
 
     /**
-     * Replicas that have no place run on where they were, but not once some have given way to
-     * others: then there are no more than the shares say.
-     */
+ * Returns the replica count that a move must preserve. Unplaced replicas normally keep running on their old member. After a preemption the result is 0, so that only assigned replicas remain.
+ */
     private static int asked(Placement placement) {
         return placement.status().preempted() > 0 ? 0 : placement.spec().replicas();
     }
@@ -109,7 +106,9 @@ public record Intents(
         return byKey.keySet().stream().map(ResourceKey::type).collect(Collectors.toSet());
     }
 
-    /** The key of the object that a placement places. */
+    /**
+ * Returns the key of the template that a Placement refers to.
+ */
     public static ResourceKey workloadKey(Placement placement, List<Document> definitions) {
         Placement.Target target = placement.spec().workload();
         return new ResourceKey(
@@ -118,7 +117,9 @@ public record Intents(
                 target.name());
     }
 
-    /** Where the workloads have no share they need no dependencies either. */
+    /**
+ * Returns the targets of a dependency: the members of its workload, with zero replicas each.
+ */
     private static Map<ClusterName, Integer> presence(Map<ClusterName, Integer> shares) {
         Map<ClusterName, Integer> presence = new HashMap<>();
         shares.keySet().forEach(cluster -> presence.put(cluster, 0));

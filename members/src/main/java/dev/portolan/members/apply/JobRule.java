@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Keeps a Job from running twice. Pure. */
+/**
+ * The rules that prevent a propagated Job from running twice when it moves between member clusters or has finished. Pure.
+ */
 final class JobRule {
     private JobRule() {}
 

@@ -27,9 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 
 /**
- * Carries out one member's plans, a pass at a time: what differs is sent or removed, tier by tier,
- * and what fails is tried again later. Fenced by the leader's term, which is read again before
- * every write. Used by one thread.
+ * Applies and deletes objects in one member cluster until it matches the desired state. Writes run concurrently within each {@link Tier}, and failures are retried with backoff. Every write is fenced by the leader's term, which is read just before it. Not thread-safe.
  */
 public final class ManifestApplier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ManifestApplier.class);
@@ -49,7 +47,9 @@ public final class ManifestApplier implements AutoCloseable {
     private boolean hasBacklog;
     private Map<ResourceKey, String> announcedAutoscalers = Map.of();
 
-    /** Receives each event about an object once, until its message changes. */
+    /**
+ * A sink for events about propagated objects. An event is repeated only if its message changes.
+ */
     public interface Events {
         void record(ResourceKey key, EventSink.Severity severity, String reason, String message);
     }
@@ -71,11 +71,10 @@ public final class ManifestApplier implements AutoCloseable {
     }
 
     /**
-     * Brings the member closer to what it should be.
-     *
-     * @return what is not as it should be, and why
-     * @throws InterruptedException when the loop is to end
-     */
+ * Runs one pass and waits for its writes.
+ * @return the reason for each object whose write failed or is deferred
+ * @throws InterruptedException if the thread is interrupted while waiting
+ */
     public Map<ResourceKey, String> pass(World world) throws InterruptedException {
         if (world.adopting() != wasAdopting || !world.facts().synced().equals(lastFacts.synced())) {
             take(new ApplyStep.RetryNow(), world);
@@ -90,7 +89,9 @@ public final class ManifestApplier implements AutoCloseable {
         return problems;
     }
 
-    /** Whether anything failed that will be tried again. */
+    /**
+ * Returns true if a failed write is waiting for a retry.
+ */
     public boolean hasFailures() {
         return !state.failures().isEmpty();
     }
@@ -184,7 +185,7 @@ public final class ManifestApplier implements AutoCloseable {
         try {
             Optional<Term> term = leadership.leading();
             if (term.isEmpty()) {
-                return new ApplyStep.Failed(apply.key(), content, "this node no longer leads");
+                return new ApplyStep.Failed(apply.key(), content, "this control node is no longer the leader");
             }
             Document live =
                     connection.apply(
@@ -207,7 +208,7 @@ public final class ManifestApplier implements AutoCloseable {
         try {
             Optional<Term> term = leadership.leading();
             if (term.isEmpty()) {
-                return new ApplyStep.Failed(key, "", "this node no longer leads");
+                return new ApplyStep.Failed(key, "", "this control node is no longer the leader");
             }
             connection.delete(key, term.get(), existing -> reasonToKeep(key, existing, world));
             LOG.info("event=deleted member={} object=\"{}\"", connection.member(), key);

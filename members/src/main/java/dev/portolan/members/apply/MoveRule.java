@@ -7,19 +7,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * How a workload leaves a member, or shrinks there, without ever being fewer than was asked for.
- * Pure.
+ * Paces the move of a workload between member clusters. The source scales down only as replicas become ready elsewhere, so the total stays at the requested count. Pure.
  */
 public final class MoveRule {
     private MoveRule() {}
 
     /**
-     * Replicas to run on {@code member} now. More than its share while others are not ready with
-     * theirs: the copies here go as fast as the new ones come up. A single writer never runs beside
-     * its successor, so it goes at once.
-     *
-     * @param copies what each member has now; members that do not answer are left out
-     */
+ * Returns the number of replicas that a member should run now. It exceeds the member's share while the replicas of other members are not ready. A workload that writes to volumes drops to its share immediately, because it must not run alongside its replacement.
+ * @param copies the current counts in each Ready member
+ */
     public static int replicas(Intent intent, ClusterName member, Map<ClusterName, Copy> copies) {
         int share = intent.shares().getOrDefault(member, 0);
         int here = copies.containsKey(member) ? copies.get(member).replicas() : 0;
@@ -38,11 +34,9 @@ public final class MoveRule {
     }
 
     /**
-     * The member whose copy has to stop before a single writer may start on {@code member}.
-     *
-     * @param copies what each member has now; one that does not answer cannot be waited for, its
-     *     fence is the volume's epoch
-     */
+ * Returns the member whose copy must stop before a workload that writes to volumes may start on {@code member}.
+ * @param copies the current counts in each Ready member; an unreachable member is not waited for, and is fenced by the volume's epoch instead
+ */
     static Optional<ClusterName> waitsFor(
             Intent intent, ClusterName member, Map<ClusterName, Copy> copies) {
         if (!intent.hasSingleWriter()) {

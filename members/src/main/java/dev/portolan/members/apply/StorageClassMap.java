@@ -9,10 +9,8 @@ import dev.portolan.model.workload.VolumeNeed;
 import java.util.Map;
 
 /**
- * The federation's storage class names turned into a member's, in claims and claim templates; names
- * that the map does not have stay. Pure.
- *
- * @param classes the federation's name to the member's ({@code MemberCluster.spec.storageClasses})
+ * Translates the federation's storage class names to those of a member cluster, in PersistentVolumeClaims and claim templates. Unmapped names are unchanged. Pure.
+ * @param classes the mapping in {@code MemberCluster.spec.storageClasses}
  */
 public record StorageClassMap(Map<String, String> classes) {
     public StorageClassMap {

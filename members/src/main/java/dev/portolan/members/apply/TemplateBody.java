@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A template as its author wrote it, without status and without the metadata that a server fills
- * in. The control cluster allocates nothing, so a node port or a volume name is always the
- * author's. Pure.
+ * Prepares a template for propagation by removing its status and server-generated metadata. Node ports and volume names are kept, because a stored template has them only if its author set them. Pure.
  */
 final class TemplateBody {
     private static final List<String> SERVER_METADATA =
@@ -53,7 +51,7 @@ final class TemplateBody {
             if (root.path("metadata") instanceof ObjectNode metadata) {
                 metadata.remove(SERVER_METADATA);
                 removeAll(metadata, "annotations", SERVER_ANNOTATIONS);
-                // A template must not pass for an object that Portolan derives itself.
+                // A template must not impersonate an object that Portolan generates.
                 removeAll(metadata, "labels", Set.of(Marks.DERIVED));
                 // Only the member may consent to adoption.
                 removeAll(metadata, "annotations", Set.of(Adoption.ANNOTATION));
@@ -64,7 +62,7 @@ final class TemplateBody {
 
                 case "Namespace" -> remove(root, "spec", "finalizers");
                 default -> {
-                    // nothing that a server owns
+                    // other kinds need no further changes
                 }
             }
         });
@@ -92,8 +90,8 @@ final class TemplateBody {
     }
 
     /**
-     * Servers turn {@code stringData} into {@code data}; doing it here lets a key be dropped again.
-     */
+ * Converts {@code stringData} to {@code data} as the API server would, so that a later apply can remove a key.
+ */
     private static void secret(ObjectNode root) {
         if (!(root.remove("stringData") instanceof ObjectNode plain)) {
             return;

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The resource type of a kind: as its CustomResourceDefinition names it, else by the rule that
- * Kubernetes' own kinds follow ({@code Ingress} to {@code ingresses}, {@code NetworkPolicy} to
- * {@code networkpolicies}).
+ * Maps a kind to its resource type. The plural comes from the kind's CustomResourceDefinition, or else from the convention of built-in kinds ({@code Ingress} to {@code ingresses}, {@code NetworkPolicy} to {@code networkpolicies}).
  */
 public final class TemplateTypes {
     public static final ResourceType DEFINITIONS =
@@ -18,8 +16,8 @@ public final class TemplateTypes {
     private TemplateTypes() {}
 
     /**
-     * @param definitions the CustomResourceDefinitions that are templates here
-     */
+ * @param definitions the CustomResourceDefinitions stored in the control cluster
+ */
     public static ResourceType of(String apiVersion, String kind, List<Document> definitions) {
         String group = ResourceType.groupOf(apiVersion);
         return definitions.stream()

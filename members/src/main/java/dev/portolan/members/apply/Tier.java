@@ -4,7 +4,9 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.Set;
 
-/** What must be there before what: applied in this order, removed in the opposite one. */
+/**
+ * The dependency order of resource types. Objects are applied to a member cluster in this order and deleted in reverse.
+ */
 enum Tier {
     FOUNDATIONS,
     CONFIGURATION,

@@ -8,13 +8,12 @@ import dev.portolan.model.resource.ResourceKey;
 import java.util.Map;
 
 /**
- * All that the plan for one member depends on.
- *
- * @param storageClasses the federation's names to the member's
- * @param derived what Portolan itself needs there, stamped
- * @param present what the member has with this federation's label
- * @param copies workloads' copies in all members that answer
- * @param adopting whether objects of other federations may be taken over
+ * The inputs from which {@link ApplyPlanner} plans the writes to one member cluster. Immutable.
+ * @param storageClasses the mapping from the federation's storage classes to the member's
+ * @param derived the objects that Portolan generates for the member, with federation label and digest
+ * @param present the member's objects that this federation manages
+ * @param copies the replica counts of each workload in all Ready members
+ * @param adopting whether objects of other federations may be adopted
  */
 public record World(
         ClusterName member,

@@ -1,6 +1,5 @@
 /**
- * Carrying manifests to members: what each member should have by the placements, what it has, the
- * difference as a plan, and the loop that carries the plan out.
+ * Propagation of manifests to member clusters. A <i>template</i> is an object stored in the control cluster, a <i>copy</i> is its counterpart in a member, and a <i>share</i> is the number of replicas assigned to a member. This package derives the desired state from Placements, compares it with each member's objects, and applies the difference.
  */
 @NullMarked
 package dev.portolan.members.apply;

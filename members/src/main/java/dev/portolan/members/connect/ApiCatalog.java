@@ -18,9 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a member's API serves, as its discovery documents say.
- *
- * @param resources in the order of discovery; a group's preferred version comes first
+ * The resources that a member cluster's API server serves, according to API discovery.
+ * @param resources in discovery order; a group's preferred version comes first
  */
 public record ApiCatalog(List<Resource> resources) {
     public static final ApiCatalog EMPTY = new ApiCatalog(List.of());
@@ -30,8 +29,8 @@ public record ApiCatalog(List<Resource> resources) {
     }
 
     /**
-     * What to accept for all of discovery in one document, from whoever has it, as KEP-3352 says.
-     */
+ * The Accept header that requests aggregated discovery (KEP-3352), with plain JSON as the fallback.
+ */
     static final String AGGREGATED =
             "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,"
                     + "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList,"
@@ -43,7 +42,9 @@ public record ApiCatalog(List<Resource> resources) {
             return type.group().isEmpty() ? version : type.group() + "/" + version;
         }
 
-        /** The path of one object, or of the collection where {@code name} is empty. */
+        /**
+ * Returns the URL path of an object, or of the collection if {@code name} is empty.
+ */
         public String path(String namespace, String name) {
             StringBuilder path =
                     new StringBuilder(type.group().isEmpty() ? "api/" : "apis/")
@@ -68,7 +69,9 @@ public record ApiCatalog(List<Resource> resources) {
                 .replace("%3A", ":");
     }
 
-    /** The resources of one {@code APIResourceList}, without subresources. */
+    /**
+ * Parses an {@code APIResourceList}, skipping subresources.
+ */
     public static List<Resource> read(Document list) {
         String groupVersion = list.text("groupVersion");
         int slash = groupVersion.indexOf('/');
@@ -89,12 +92,16 @@ public record ApiCatalog(List<Resource> resources) {
         return resources;
     }
 
-    /** Whether a server has answered {@link #AGGREGATED} with such a document. */
+    /**
+ * Returns true if the response is an aggregated discovery document.
+ */
     static boolean isAggregated(Document answer) {
         return answer.kind().equals("APIGroupDiscoveryList");
     }
 
-    /** The resources of one {@code APIGroupDiscoveryList}, without those that are only parts. */
+    /**
+ * Parses an {@code APIGroupDiscoveryList}, skipping entries that have only subresources.
+ */
     static List<Resource> readAggregated(Document list) {
         List<Resource> resources = new ArrayList<>();
         for (JsonNode group : list.items("items")) {
@@ -116,12 +123,16 @@ public record ApiCatalog(List<Resource> resources) {
         return resources;
     }
 
-    /** The version of a type to use where no object says which. */
+    /**
+ * Returns the preferred version of a resource type.
+ */
     public Optional<Resource> find(ResourceType type) {
         return resources.stream().filter(resource -> resource.type().equals(type)).findFirst();
     }
 
-    /** What an object of this apiVersion and kind is stored under. */
+    /**
+ * Returns the resource that serves objects of this apiVersion and kind.
+ */
     public Optional<Resource> find(String apiVersion, String kind) {
         return resources.stream()
                 .filter(resource ->
@@ -129,21 +140,27 @@ public record ApiCatalog(List<Resource> resources) {
                 .findFirst();
     }
 
-    /** The key of an object, if its kind is served. */
+    /**
+ * Returns the key of an object, or empty if its kind is not served.
+ */
     public Optional<ResourceKey> keyOf(Document object) {
         return find(object.apiVersion(), object.kind())
                 .map(resource ->
                         new ResourceKey(resource.type(), object.namespace(), object.name()));
     }
 
-    /** Every kind, as {@code group/version/Kind} ({@code v1/Kind} for the core group). */
+    /**
+ * Returns all kinds, as {@code group/version/Kind} ({@code v1/Kind} for the core group).
+ */
     public Set<String> kinds() {
         Set<String> kinds = new TreeSet<>();
         resources.forEach(resource -> kinds.add(resource.apiVersion() + "/" + resource.kind()));
         return kinds;
     }
 
-    /** Kinds by type, in the preferred versions. */
+    /**
+ * Returns the preferred version of every resource type.
+ */
     public Map<ResourceType, Resource> preferred() {
         Map<ResourceType, Resource> byType = new LinkedHashMap<>();
         resources.forEach(resource -> byType.putIfAbsent(resource.type(), resource));

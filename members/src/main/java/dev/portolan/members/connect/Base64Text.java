@@ -3,14 +3,16 @@ package dev.portolan.members.connect;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Text in base64 (RFC 4648), with or without line breaks. Pure. */
+/**
+ * Base64 encoding (RFC 4648) of UTF-8 text in Secrets and kubeconfigs. Decoding accepts line breaks.
+ */
 final class Base64Text {
     private Base64Text() {}
 
     /**
-     * @param where the key it stands under, for the message
-     * @throws IllegalArgumentException when it is not base64
-     */
+ * @param where the source of the value, as a prefix for the error message
+ * @throws IllegalArgumentException if the value is not base64
+ */
     static String decode(String where, String encoded) {
         try {
             return new String(Base64.getMimeDecoder().decode(encoded), StandardCharsets.UTF_8);

@@ -3,16 +3,15 @@ package dev.portolan.members.connect;
 import java.time.Duration;
 
 /**
- * The pause between a loop's waking and its pass, in which further changes gather. A token bucket
- * lets occasional passes start at once. Under sustained load the loop runs for only a small share
- * of the time: passes cost the same for one change as for many, and would otherwise starve the API
- * server. Used by one thread.
+ * Delays the passes of a reconcile loop so that each handles a batch of changes. A token bucket lets occasional passes start immediately. Under sustained load the loop runs for only a small fraction of the time: a pass costs the same for one change as for many, and continuous passes would starve the API server. Not thread-safe.
  */
 public final class Debounce {
     /** Under sustained load, the pause is this many times as long as a pass. */
     private static final int PAUSE_FACTOR = 25;
 
-    /** The idle time that a loop can save up. */
+    /**
+ * The size of the token bucket: the maximum idle time credited against later delays.
+ */
     private static final Duration BURST = Duration.ofSeconds(2);
 
     private final Duration shortest;
@@ -20,7 +19,9 @@ public final class Debounce {
     private long passStartNanos = System.nanoTime();
     private long notBeforeNanos = passStartNanos - BURST.toNanos();
 
-    /** Creates a pause that stays within the two bounds. */
+    /**
+ * Creates a debouncer whose delay stays within the given bounds.
+ */
     public Debounce(Duration shortest, Duration longest) {
         this.shortest = shortest;
         this.longest = longest;

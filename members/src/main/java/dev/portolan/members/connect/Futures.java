@@ -14,8 +14,9 @@ public final class Futures {
     private Futures() {}
 
     /**
-     * @throws IOException if the future fails, with the failure as its cause, or the time runs out
-     */
+ * Waits for the result.
+ * @throws IOException on timeout, or if the future fails; the failure is then its cause
+ */
     public static <T> T await(Future<T> future, Duration timeout)
             throws IOException, InterruptedException {
         try {

@@ -10,9 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Where a member's API is and what opens it, from its MemberCluster and the Secret named there: the
- * keys {@code token} or {@code tls.crt} and {@code tls.key}, and {@code ca.crt}, or {@code
- * kubeconfig} alone. Pure.
+ * The API endpoint and credentials of a member cluster, read from its MemberCluster and the referenced Secret. The Secret has either a {@code kubeconfig} alone, or {@code token} or {@code tls.crt} and {@code tls.key}, with an optional {@code ca.crt}. Pure.
  */
 public record MemberAccess(String endpoint, MemberCredentials credentials) {
     /** The Secret's optional key for the name in the server's certificate. */
@@ -24,21 +22,26 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
     private static final String KEY = "tls.key";
     private static final String AUTHORITY = "ca.crt";
 
-    /** What became of reading a Secret. */
+    /**
+ * The result of parsing a credentials Secret.
+ */
     sealed interface Reading {}
 
-    /** It parses; whether the member takes it is another question. */
+    /**
+ * Well-formed credentials. The member may still reject them.
+ */
     record Usable(MemberAccess access) implements Reading {}
 
     /**
-     * @param message what is wrong with which key of the Secret, and what would be right; quotes no
-     *     value
-     */
+ * An invalid Secret.
+ * @param message names the invalid key and the fix; never quotes a credential
+ */
     record Unusable(MemberDirectory.Reason reason, String message) implements Reading {}
 
     /**
-     * @throws IllegalArgumentException naming the key of the Secret that is unusable
-     */
+ * Parses the Secret.
+ * @throws IllegalArgumentException if it is invalid; the message names the key
+ */
     public static MemberAccess of(MemberCluster.Spec spec, Document secret) {
         return switch (read(spec, secret)) {
             case Usable(MemberAccess access) -> access;
@@ -46,7 +49,9 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
         };
     }
 
-    /** Reads the Secret as {@code spec} needs it. */
+    /**
+ * Parses the Secret and checks it against {@code spec.endpoint}.
+ */
     static Reading read(MemberCluster.Spec spec, Document secret) {
         SecretKeys keys = new SecretKeys(secret);
         boolean asKubeconfig = keys.has(KUBECONFIG);
@@ -83,10 +88,7 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
         }
         if (endpoint.isEmpty()) {
             throw new IllegalArgumentException(
-                    keys.name()
-                            + " has no kubeconfig that says where the member's API is, and"
-                            + " spec.endpoint of the MemberCluster is missing: set one of them,"
-                            + " spec.endpoint as https://10.0.0.1:6443");
+                    keys.name() + " has no kubeconfig, and spec.endpoint of the MemberCluster is missing: add a kubeconfig, or set spec.endpoint to a URL such as https://10.0.0.1:6443");
         }
         return new MemberAccess(
                 endpoint,
@@ -105,10 +107,7 @@ public record MemberAccess(String endpoint, MemberCredentials credentials) {
         List<String> others = keys.present(TOKEN, CERTIFICATE, KEY, AUTHORITY, SERVER_NAME_KEY);
         if (!others.isEmpty()) {
             throw new IllegalArgumentException(
-                    keys.where(KUBECONFIG)
-                            + " stands beside "
-                            + String.join(", ", others)
-                            + ", and only one can be right: remove the one or the others");
+                    keys.where(KUBECONFIG) + " cannot be combined with " + String.join(", ", others) + ": remove either the kubeconfig or the other keys");
         }
         MemberKubeconfig kubeconfig =
                 MemberKubeconfig.read(keys.where(KUBECONFIG), keys.value(KUBECONFIG).orElse(""));

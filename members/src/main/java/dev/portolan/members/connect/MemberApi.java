@@ -27,8 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Requests to one member's API, through its fabric8 client's transport and credentials, with
- * documents as they are on the wire. Blocking with a deadline; safe for use by many threads.
+ * An untyped HTTP client for one member cluster's API server. It uses the transport and credentials of the fabric8 client, and exchanges raw JSON documents. Calls block up to the request timeout. Thread-safe.
  */
 public final class MemberApi {
     private static final int EXCERPT_BYTES = 120;
@@ -44,17 +43,17 @@ public final class MemberApi {
     }
 
     /**
-     * An answer of whatever code.
-     *
-     * @param body the object, or the {@code Status} of a refusal; empty where the body is not a
-     *     JSON object
-     */
+ * An HTTP response with any status code.
+ * @param body the object, or the {@code Status} of an error; a body that is not a JSON object becomes an excerpt in the field {@code message}
+ */
     public record Answer(int code, Document body) {
         public boolean isSuccess() {
             return code >= 200 && code < 300;
         }
 
-        /** The refusal in the server's words. */
+        /**
+ * Returns the server's error message with the HTTP status code.
+ */
         public String message() {
             String message = body.text("message");
             return message.isEmpty() ? "HTTP " + code : message + " (HTTP " + code + ")";
@@ -62,34 +61,36 @@ public final class MemberApi {
     }
 
     /**
-     * @throws MemberException UNREACHABLE when there is no answer in time
-     */
+ * Sends a GET request.
+ * @throws MemberException UNREACHABLE if no response arrives in time
+ */
     public Answer get(String path) {
         return send("GET", path, null, null);
     }
 
     /**
-     * @param accept the forms of the answer that are welcome, the best first
-     * @throws MemberException UNREACHABLE when there is no answer in time
-     */
+ * Sends a GET request.
+ * @param accept the value of the Accept header
+ * @throws MemberException UNREACHABLE if no response arrives in time
+ */
     Answer get(String path, String accept) {
         return exchange("GET", path, accept, null, null);
     }
 
     /**
-     * @throws MemberException UNREACHABLE when there is no answer in time
-     */
+ * Sends a request with an optional body.
+ * @throws MemberException UNREACHABLE if no response arrives in time
+ */
     public Answer send(
             String method, String path, @Nullable String contentType, @Nullable Document body) {
         return exchange(method, path, "application/json", contentType, body);
     }
 
     /**
-     * Returns the body of a successful answer.
-     *
-     * @param action names the request in the error, such as {@code read secrets/x}
-     * @throws MemberException REFUSED, with the member's own words
-     */
+ * Returns the body of a successful response.
+ * @param action names the request in the error, such as {@code read secrets/x}
+ * @throws MemberException REFUSED, with the server's message, for any other response
+ */
     public Document require(String action, Answer answer) {
         if (!answer.isSuccess()) {
             throw new MemberException(
@@ -129,10 +130,9 @@ public final class MemberApi {
     }
 
     /**
-     * All objects of a collection, page by page.
-     *
-     * @throws MemberException REFUSED or UNREACHABLE
-     */
+ * Lists all objects of a collection, following continue tokens.
+ * @throws MemberException REFUSED or UNREACHABLE
+ */
     List<Document> list(String path, String query, ApiCatalog.Resource resource) {
         List<Document> items = new ArrayList<>();
         String next = "";
@@ -209,11 +209,13 @@ public final class MemberApi {
                     .edit(root ->
                             root.put(
                                     "message",
-                                    "the answer is not a JSON object: " + excerpt(body)));
+                                    "the response is not a JSON object: " + excerpt(body)));
         }
     }
 
-    /** The start of a body, as one line of printable ASCII. */
+    /**
+ * Returns the start of a body as one line of printable ASCII.
+ */
     private static String excerpt(byte[] body) {
         return new String(body, 0, Math.min(body.length, EXCERPT_BYTES), StandardCharsets.US_ASCII)
                 .replaceAll("[^!-~]+", " ")
@@ -227,7 +229,7 @@ public final class MemberApi {
         }
         String words =
                 cause instanceof NotSslRecordException
-                        ? "what answers there does not speak TLS"
+                        ? "the endpoint does not speak TLS"
                         : cause.getMessage() == null
                                 ? cause.getClass().getSimpleName()
                                 : cause.getMessage();

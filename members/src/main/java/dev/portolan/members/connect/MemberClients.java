@@ -25,23 +25,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Makes clients of members' APIs. They share one Vert.x and one executor of virtual threads, which
- * close with this. A client has one HTTP/2 connection, which its requests and watches share: a
- * member costs one TLS handshake, and is found dead by its silence.
+ * Creates fabric8 clients for member clusters. All clients share one Vert.x instance and one virtual-thread executor, which close with this factory. Each client multiplexes its requests and watches over one HTTP/2 connection, so a member costs one TLS handshake, and a read idle timeout detects a dead connection.
  */
 public final class MemberClients implements AutoCloseable {
     /** A key in the logging context (MDC) of the threads that serve member connections. */
     public static final String LOG_CONTEXT = "member-clients";
 
     /**
-     * The memory for one member's unfinished responses, and as much again for its informer caches.
-     */
+ * The memory budget for one member's in-flight responses. Its informer caches have a separate budget of the same size.
+ */
     public static final long MEMORY_PER_MEMBER_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberClients.class);
     private static final Duration CLOSING = Duration.ofSeconds(10);
 
-    /** A connection on which nothing has come in for this many request timeouts is given up. */
+    /**
+ * The read idle timeout of a connection, as a multiple of the request timeout.
+ */
     private static final int SILENT_REQUESTS = 3;
 
     private static final int EVENT_LOOPS = 2;
@@ -70,7 +70,9 @@ public final class MemberClients implements AutoCloseable {
                         Thread.ofVirtual().name("member-client-", 0).factory());
     }
 
-    /** The shared Vert.x, for other connections that end with the clients. */
+    /**
+ * Returns the shared Vert.x instance, for other connections with the same lifetime as the clients.
+ */
     public Vertx vertx() {
         return vertx;
     }

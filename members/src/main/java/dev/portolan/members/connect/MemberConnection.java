@@ -25,9 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The open connection to one member: its client, what its API serves, and fenced reads and writes.
- * Blocking; safe for use by many threads. Every call throws {@link MemberException} when the member
- * did not answer or refused.
+ * A connection to one member cluster, with API discovery, reads, and writes that are fenced by the leader's term. Calls block, and throw {@link MemberException} if the member is unreachable or rejects the request. Thread-safe.
  */
 public final class MemberConnection implements AutoCloseable {
     private static final int CONFLICT_RETRIES = 4;
@@ -55,7 +53,9 @@ public final class MemberConnection implements AutoCloseable {
         return member;
     }
 
-    /** For watches; requests go through {@link #api()}. */
+    /**
+ * Returns the fabric8 client, for watches. Other requests use {@link #api()}.
+ */
     public KubernetesClient client() {
         return client;
     }
@@ -64,15 +64,16 @@ public final class MemberConnection implements AutoCloseable {
         return api;
     }
 
-    /** What was discovered last; empty before the first {@link #discover}. */
+    /**
+ * Returns the result of the last {@link #discover}; empty before the first.
+ */
     public ApiCatalog catalog() {
         return catalog;
     }
 
     /**
-     * Reads the member's discovery documents again: two of them, or from a server before 1.26 one
-     * for every version of every group.
-     */
+ * Runs API discovery and caches the result. This takes two requests, plus one per group version on servers before Kubernetes 1.26.
+ */
     public ApiCatalog discover() {
         Document core = required("api", ApiCatalog.AGGREGATED);
         Document groups = required("apis", ApiCatalog.AGGREGATED);
@@ -91,7 +92,9 @@ public final class MemberConnection implements AutoCloseable {
         return found;
     }
 
-    /** One broken aggregated API, such as metrics-server, must not hide all other groups. */
+    /**
+ * Discovers one group version, and keeps its cached resources on failure. A broken aggregated API, such as metrics-server, must not hide the other groups.
+ */
     private List<ApiCatalog.Resource> groupVersion(String version) {
         try {
             return ApiCatalog.read(required("apis/" + version, JSON));
@@ -103,7 +106,9 @@ public final class MemberConnection implements AutoCloseable {
         }
     }
 
-    /** {@code group/version} of an {@code APIGroupList}, each group's preferred one first. */
+    /**
+ * Returns every {@code group/version} of an {@code APIGroupList}, with each group's preferred version first.
+ */
     private static List<String> versions(Document list) {
         List<String> versions = new ArrayList<>();
         for (JsonNode group : list.items("groups")) {
@@ -117,7 +122,9 @@ public final class MemberConnection implements AutoCloseable {
         return versions;
     }
 
-    /** The resource behind a type; looks again at what the member serves before it says no. */
+    /**
+ * Returns the API resource of a type. On a cache miss, repeats discovery before it fails.
+ */
     public ApiCatalog.Resource resource(ResourceType type) {
         return catalog.find(type)
                 .or(() -> discover().find(type))
@@ -134,7 +141,9 @@ public final class MemberConnection implements AutoCloseable {
         return read(resource(key.type()).path(key.namespace().name(), key.name()), "get " + key);
     }
 
-    /** Objects that carry all of {@code labels}. */
+    /**
+ * Lists the objects that have all the given labels.
+ */
     public List<Document> list(ResourceType type, Namespace namespace, Map<String, String> labels) {
         ApiCatalog.Resource resource = resource(type);
         StringBuilder selector = new StringBuilder();
@@ -221,9 +230,8 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /**
-     * Brings the status of an object that is another's to this one's, if the object is still as it
-     * was seen.
-     */
+ * Applies only the status of an object that Portolan does not own, with the object's resourceVersion as the precondition.
+ */
     public void applyStatus(ResourceKey key, Document object) {
         ApiCatalog.Resource resource = resource(key.type());
         Document seen =
@@ -239,14 +247,16 @@ public final class MemberConnection implements AutoCloseable {
         }
     }
 
-    /** A kind whose status is no resource of its own has taken it with the rest. */
+    /**
+ * Applies the status after the object. A 404 means that the kind has no status subresource, so the first apply already stored the status.
+ */
     private Document withStatus(String path, Document object, Document applied, String what) {
         MemberApi.Answer answer = sendStatus(path, object, applied);
         if (answer.code() == 404) {
             return applied;
         }
         if (!answer.isSuccess()) {
-            throw api.refused(what + ", its status", answer);
+            throw api.refused(what + " (status)", answer);
         }
         return answer.body();
     }
@@ -334,7 +344,7 @@ public final class MemberConnection implements AutoCloseable {
                         new MemberException(
                                 member,
                                 MemberException.Reason.REFUSED,
-                                "discover " + path + ": is not there (HTTP 404)"));
+                                "discover " + path + ": not found (HTTP 404)"));
     }
 
     private void requireTerm(Document existing, Term term, String what) {
@@ -343,11 +353,7 @@ public final class MemberConnection implements AutoCloseable {
             throw new MemberException(
                     member,
                     MemberException.Reason.FENCED,
-                    what
-                            + ": was written in term "
-                            + other.get().value()
-                            + ", which is after "
-                            + term.value());
+                    what + ": was written in term " + other.get().value() + ", which is newer than this leader's term " + term.value());
         }
     }
 

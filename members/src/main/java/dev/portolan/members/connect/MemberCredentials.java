@@ -15,7 +15,9 @@ public record MemberCredentials(
         Optional<ClientCertificate> client,
         Optional<Login> login,
         Optional<String> serverName) {
-    /** Without a login. */
+    /**
+ * Creates credentials without basic authentication.
+ */
     public MemberCredentials(
             Optional<String> authority,
             Optional<String> token,
@@ -23,7 +25,9 @@ public record MemberCredentials(
         this(authority, token, client, Optional.empty(), Optional.empty());
     }
 
-    /** A certificate and its private key, PEM. */
+    /**
+ * A client certificate and its private key, both in PEM format.
+ */
     public record ClientCertificate(String certificate, String key) {
         @Override
         public String toString() {
@@ -31,11 +35,13 @@ public record MemberCredentials(
         }
     }
 
-    /** For HTTP's basic authentication (RFC 7617). */
+    /**
+ * The credentials for HTTP basic authentication (RFC 7617).
+ */
     public record Login(String user, String password) {
         @Override
         public String toString() {
-            return "Login[user=" + user + ", password not shown]";
+            return "BasicAuth[user=" + user + ", password not shown]";
         }
     }
 

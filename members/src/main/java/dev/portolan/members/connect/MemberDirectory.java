@@ -32,8 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A connection for every MemberCluster, opened when the object or its Secret appears or changes,
- * closed when it goes. Safe for use by many threads.
+ * The connections to all member clusters. A connection is reopened when the endpoint or credentials change, and closed when the MemberCluster is deleted. Thread-safe.
  */
 public final class MemberDirectory implements MemberPort, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDirectory.class);
@@ -45,8 +44,8 @@ public final class MemberDirectory implements MemberPort, AutoCloseable {
     private final ConcurrentSkipListMap<ClusterName, Entry> entries = new ConcurrentSkipListMap<>();
 
     /**
-     * The directory of the members in {@code store}; it is empty until the first {@link #refresh}.
-     */
+ * Creates a registry that is empty until the first {@link #refresh}.
+ */
     public MemberDirectory(
             ResourceStore store,
             MemberClients clients,
@@ -58,24 +57,31 @@ public final class MemberDirectory implements MemberPort, AutoCloseable {
         this.options = options;
     }
 
-    /** How the federation stands to a member's API. */
+    /**
+ * The connection state of one member.
+ */
     public sealed interface Entry {
-        /** Another one makes another connection. */
+        /**
+ * Returns the fingerprint of the settings behind this entry. If it changes, the entry is replaced.
+ */
         Origin origin();
     }
 
     /**
-     * @param connection opened; nothing may have been sent yet
-     */
+ * A member with a client. Clients connect lazily, so the member may still be unreachable.
+ */
     public record Open(MemberConnection connection, Origin origin) implements Entry {}
 
     /**
-     * @param reason the member's condition's and the event's
-     * @param message why there is no connection, for people
-     */
+ * A member for which no client can be created.
+ * @param reason the reason of the Ready condition and the event
+ * @param message the explanation for the operator
+ */
     public record Unusable(Reason reason, String message, Origin origin) implements Entry {}
 
-    /** What is wrong where there is no connection. */
+    /**
+ * The reasons for a missing connection. The names appear in conditions and events.
+ */
     public enum Reason {
         AwaitingAgent,
         CredentialsInvalid,
@@ -83,9 +89,9 @@ public final class MemberDirectory implements MemberPort, AutoCloseable {
     }
 
     /**
-     * Brings the connections in line with the MemberClusters and Secrets in this node's own copy of
-     * the store.
-     */
+ * Reconciles the connections with the MemberClusters and Secrets in the local store.
+ * @param closing called with a member's name before its entry is replaced or removed
+ */
     public synchronized void refresh(Consumer<ClusterName> closing) {
         Map<ClusterName, StoredObject> wanted = new TreeMap<>();
         for (StoredObject object :
@@ -184,7 +190,7 @@ public final class MemberDirectory implements MemberPort, AutoCloseable {
             return Optional.of(new ClusterName(object.key().name()));
         } catch (IllegalArgumentException e) {
             return Optional
-                    .empty(); // admission refuses such names; there is no object to connect to
+                    .empty(); // admission rejects such names, so this is not a valid member
         }
     }
 
@@ -195,7 +201,9 @@ public final class MemberDirectory implements MemberPort, AutoCloseable {
         }
     }
 
-    /** The members known now. */
+    /**
+ * Returns the names of all members, including unusable ones.
+ */
     public Set<ClusterName> names() {
         return new TreeSet<>(entries.keySet());
     }

@@ -8,10 +8,8 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * An expiring token of the ServiceAccount {@code portolan-system/portolan}, as which the control
- * cluster acts in a member.
- *
- * @param renewAfter a third into the token's lifetime, which the member may have shortened
+ * An expiring token of the ServiceAccount {@code portolan-system/portolan}, with which the control cluster authenticates to a member cluster.
+ * @param renewAfter the end of the first third of the token's lifetime, which the member may have shortened
  */
 public record MemberToken(String value, Instant renewAfter) {
     /** The key of the token in a member's Secret. */
@@ -53,7 +51,9 @@ public record MemberToken(String value, Instant renewAfter) {
                 token, now.plusSeconds(Math.clamp(grantedSeconds / 3, 60, lifetime.toSeconds())));
     }
 
-    /** The values for the Secret of a member in push mode. */
+    /**
+ * Returns the Secret data for a member in push mode.
+ */
     public Map<String, String> secretValues() {
         return Map.of(TOKEN_KEY, value, RENEW_AFTER_KEY, renewAfter.toString());
     }

@@ -9,15 +9,13 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * What a connection to a member was made from, so that a change of it is seen. Holds a digest of
- * it, since a Secret's values are a part; shows not even that, since a short password could be
- * guessed from it. Pure.
+ * A digest of the endpoint, mode and credentials of a member connection, used to detect that it must be reopened. {@code toString} hides the digest, because a short password could be guessed from it.
  */
 record Origin(String digest) {
     /**
-     * @param member the MemberCluster
-     * @param secret the one that it names, where there is one
-     */
+ * @param member the MemberCluster
+ * @param secret its credentials Secret, if that exists
+ */
     static Origin of(Document member, Optional<Document> secret) {
         String parts =
                 member.at("spec", "endpoint")
@@ -38,6 +36,6 @@ record Origin(String digest) {
 
     @Override
     public String toString() {
-        return "Origin[not shown]";
+        return "ConnectionFingerprint[not shown]";
     }
 }

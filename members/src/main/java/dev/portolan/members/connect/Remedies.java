@@ -2,18 +2,21 @@ package dev.portolan.members.connect;
 
 import java.util.Optional;
 
-/** Adds advice for the operator to a member's refusal. Pure. */
+/**
+ * Appends advice for the operator to the error messages of a member's API server. Pure.
+ */
 public final class Remedies {
     private static final String INSTALL_KIND =
             "install its CustomResourceDefinition in the member, or exclude the member in the"
                     + " policy";
     private static final String GRANT_RIGHTS =
-            "to grant the right, create a ClusterRole for it in the member with the label"
-                    + " portolan.dev/aggregate-to-member: \"true\"";
+            "to grant the permission, create a ClusterRole for it in the member with the label portolan.dev/aggregate-to-member: \"true\"";
 
     private Remedies() {}
 
-    /** Returns the member's message, followed by the remedy if one is known. */
+    /**
+ * Returns the server's message, followed by a hint if one is known.
+ */
     public static String explain(int httpCode, String message) {
         return remedy(httpCode, message).map(remedy -> message + "; " + remedy).orElse(message);
     }

@@ -16,19 +16,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Bounds the memory that the unfinished responses of one API server take together, and aborts the
- * response that exceeds it. A watch counts up to the end of each line. Each further page of a list
- * leaves a fixed cost until the list starts again, so that endless paging ends too.
- *
- * <p>A list page may take a quarter of the budget. After a larger one, the client asks for fewer
- * objects of that collection at once, so that one tenant's large objects cannot make it unlistable.
- * Thread-safe.
+ * An HTTP interceptor that limits the total memory of one API server's in-flight responses, and aborts the response that exceeds the limit. A watch is charged only for its current line. Each continuation page adds a fixed charge until the list restarts, which stops endless paging.
+ * 
+ * <p>A list page may take a quarter of the budget. After a larger one, the page size of that collection is reduced, so that one tenant's large objects cannot make it unlistable. Thread-safe.
  */
 final class ResponseBudget implements Interceptor {
     /** Text is held as bytes and as a string. */
     private static final int PER_BYTE = 2;
 
-    /** The memory of a parsed value beside its text. */
+    /**
+ * The memory overhead of one parsed JSON value.
+ */
     private static final int PER_VALUE = 32;
 
     private static final int PER_PAGE = 32 * 1024;
@@ -88,7 +86,9 @@ final class ResponseBudget implements Interceptor {
         usedBytes.addAndGet(-held.getAndSet(0));
     }
 
-    /** Counts one response, whose chunks arrive one after the other. */
+    /**
+ * Charges the chunks of one response to the budget. The chunks arrive sequentially.
+ */
     private final class Meter implements AsyncBody.Consumer<List<ByteBuffer>> {
         private final AsyncBody.Consumer<List<ByteBuffer>> next;
         private final String path;

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The decoded values of a Secret. Pure. */
+/**
+ * Decoded access to the {@code data} and {@code stringData} of a Kubernetes Secret. Immutable.
+ */
 public record SecretKeys(Document secret) {
     /** Returns a new Secret with these values. */
     public static Document create(ResourceKey key, Map<String, String> values) {
@@ -25,19 +27,24 @@ public record SecretKeys(Document secret) {
         return new SecretKeys(empty).with(values);
     }
 
-    /** {@code Secret NAMESPACE/NAME}, as messages begin. */
+    /**
+ * Returns {@code Secret NAMESPACE/NAME}, for error messages.
+ */
     String name() {
         return "Secret " + secret.namespace() + "/" + secret.name();
     }
 
-    /** {@code Secret NAMESPACE/NAME, key KEY}, as messages about one value begin. */
+    /**
+ * Returns {@code Secret NAMESPACE/NAME, key KEY}, for error messages.
+ */
     String where(String key) {
         return name() + ", key " + key;
     }
 
     /**
-     * @throws IllegalArgumentException when the value is not base64
-     */
+ * Returns the decoded value; {@code stringData} takes precedence.
+ * @throws IllegalArgumentException if the value is not base64
+ */
     public Optional<String> value(String key) {
         Optional<String> plain = secret.optionalText("stringData", key);
         return plain.isPresent()
@@ -61,13 +68,15 @@ public record SecretKeys(Document secret) {
         return secret.has("stringData", key) || secret.has("data", key);
     }
 
-    /** Those of {@code keys} that the Secret has. */
+    /**
+ * Returns the given keys that exist in the Secret.
+ */
     List<String> present(String... keys) {
         return Stream.of(keys).filter(this::has).toList();
     }
 
     @Override
     public String toString() {
-        return "SecretKeys[" + name() + ", values not shown]";
+        return "SecretData[" + name() + ", values not shown]";
     }
 }

@@ -15,9 +15,8 @@ final class ServerSideApply {
     private ServerSideApply() {}
 
     /**
-     * Returns the member's answer. The MCS API gains optional fields without a new version, so a
-     * ServiceImport is sent again without those that the member's CRD lacks.
-     */
+ * Applies the manifest and returns the response. The MCS API gains optional fields without a new version, so a rejected ServiceImport is retried without the fields that the member's CRD lacks.
+ */
     static MemberApi.Answer send(MemberApi api, String path, Document body, boolean force) {
         MemberApi.Answer answer =
                 api.send("PATCH", path + QUERY + force, "application/apply-patch+yaml", body);

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Wakes one loop. Any thread may raise it, and many times: that is one waking. */
+/**
+ * A wake-up signal for one loop. Any thread may raise it; several raises coalesce into one wake-up.
+ */
 public final class Signal {
     private final Semaphore raised = new Semaphore(0);
 
@@ -13,11 +15,10 @@ public final class Signal {
     }
 
     /**
-     * Waits until it is raised, or has been since the last call, at most for {@code limit}.
-     *
-     * @return whether it was raised
-     * @throws InterruptedException when the loop is to end
-     */
+ * Waits for the signal and clears it. Returns immediately if it was raised since the last call.
+ * @return false on timeout
+ * @throws InterruptedException if the thread is interrupted
+ */
     public boolean await(Duration limit) throws InterruptedException {
         boolean woken = raised.tryAcquire(limit.toMillis(), TimeUnit.MILLISECONDS);
         raised.drainPermits();

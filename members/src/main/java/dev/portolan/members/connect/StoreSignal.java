@@ -14,8 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Wakes one loop when objects in the store change: it then looks at everything again, so that
- * nothing can be missed and nothing queues up. Any thread may {@link #raise}; one thread waits.
+ * Wakes a level-triggered loop when objects in the store change. The loop reads the whole state again, so no events are queued or missed. Any thread may call {@link #raise}; only one thread may wait.
  */
 public final class StoreSignal implements AutoCloseable {
     private final ResourceStore store;
@@ -26,9 +25,9 @@ public final class StoreSignal implements AutoCloseable {
     private volatile boolean subscribed;
 
     /**
-     * @param types empty for everything
-     * @param interesting selects the changes that wake the loop; sees every event
-     */
+ * @param types the types to watch; empty for all
+ * @param interesting selects the changes that wake the loop; called for every event
+ */
     public StoreSignal(
             ResourceStore store, List<ResourceType> types, Predicate<WatchEvent> interesting) {
         this.store = store;
@@ -42,10 +41,9 @@ public final class StoreSignal implements AutoCloseable {
     }
 
     /**
-     * Waits for a change since the last call, at most for {@code limit}.
-     *
-     * @throws InterruptedException when the loop is to end
-     */
+ * Waits until something has changed since the last call, or the timeout expires.
+ * @throws InterruptedException if the thread is interrupted
+ */
     public void await(Duration limit) throws InterruptedException {
         subscribe();
         signal.await(limit);
@@ -64,7 +62,7 @@ public final class StoreSignal implements AutoCloseable {
         } catch (StoreException e) {
             subscribed = false;
         }
-        signal.raise(); // what changed while there was no watch
+        signal.raise(); // changes may have been missed while there was no watch
     }
 
     @Override

@@ -25,7 +25,9 @@ import java.util.Map;
  * them. The old token stays valid until it expires, so a renewal that fails halfway loses nothing.
  */
 public final class TokenRenewal {
-    /** The lifetime asked for. After an outage of two thirds of it, a member has to join again. */
+    /**
+ * The requested token lifetime. After an outage of two thirds of it, a member may have to join again.
+ */
     public static final Duration LIFETIME = Duration.ofDays(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(TokenRenewal.class);

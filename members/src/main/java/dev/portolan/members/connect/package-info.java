@@ -1,6 +1,5 @@
 /**
- * Connections to members: credentials, one fabric8 client for each member, what its API serves, and
- * fenced reads and writes.
+ * Connections to the API servers of member clusters: credentials, one fabric8 client per member, API discovery, reads and fenced writes. Also holds the signals and debouncing that this module's loops share.
  */
 @NullMarked
 package dev.portolan.members.connect;

@@ -11,11 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The Service without a selector that gives an import its virtual addresses in a member. Pure.
- *
- * <p>It asks for an address of every IP family that the member has, and the import uses those of
- * the exported families. A member therefore never rejects it for its family, and a change of the
- * exported families never touches an immutable field.
+ * Builds and reads the selectorless Service that provides the virtual IPs of an imported service in a member cluster. Pure.
+ * 
+ * <p>The Service requests an address of every IP family that the member has, and the import uses only the exported families. A member therefore never rejects it for its family, and a change of the exported families never touches an immutable field.
  */
 public final class DerivedService {
     /** Annotation: the IP families of the import, separated by commas. */
@@ -23,7 +21,9 @@ public final class DerivedService {
 
     private DerivedService() {}
 
-    /** Leaves out trafficDistribution: kube-proxy reads only the hints in the EndpointSlices. */
+    /**
+ * Builds the Service. It omits {@code trafficDistribution}, because kube-proxy reads only the hints in the EndpointSlices.
+ */
     static ObjectNode of(Exported imported) {
         TrafficSettings traffic = imported.resolution().traffic();
         ObjectNode object =

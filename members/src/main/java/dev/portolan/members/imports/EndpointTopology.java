@@ -41,7 +41,9 @@ final class EndpointTopology {
                                         own.traffic().trafficDistribution().equals(SAME_NODE));
     }
 
-    /** Node names are unique only within a cluster, and zone names only within a region. */
+    /**
+ * Adds the topology fields to an EndpointSlice entry. Node names are unique only within a cluster and zone names only within a region, so endpoints from elsewhere get {@link #REMOTE}.
+ */
     void describe(ObjectNode entry, ClusterName source, Endpoint endpoint) {
         boolean onLocalNode = source.equals(importer.name()) && !endpoint.nodeName().isEmpty();
         if (onLocalNode) {

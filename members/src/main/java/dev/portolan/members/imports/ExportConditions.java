@@ -19,9 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The conditions of a ServiceExport, with the reasons of the multi-cluster services API: Valid
- * (there is a Service that can be exported), Ready (it is exported), Conflict (exports of this name
- * differ). All exports of a name say what they differ in. Pure.
+ * Computes the conditions of a ServiceExport, with the reasons of the Multi-Cluster Services API: Valid (an exportable Service exists), Ready (it is exported) and Conflict (exports of the same name disagree). A conflict is reported on every export of the name. Pure.
  */
 public final class ExportConditions {
     /** The upstream CRD rejects a message of more than 32,768 characters. */
@@ -44,13 +42,14 @@ public final class ExportConditions {
     }
 
     /**
-     * The location of an export.
-     *
-     * @param member the member that holds the export; empty for an export of the whole federation
-     */
+ * The location of a ServiceExport and the state of its Service there.
+ * @param member the member that holds the export; empty for a federation-wide export in the control cluster
+ */
     public record Place(Optional<ClusterName> member, ServiceState service) {}
 
-    /** The export with its new conditions; empty where they are as they should be. */
+    /**
+ * Returns the export with updated conditions, or empty if they are unchanged.
+ */
     public static Optional<Document> next(
             Document export, Place place, Optional<Exported> exported, Instant now) {
         List<Condition> before = new ArrayList<>();
@@ -146,7 +145,7 @@ public final class ExportConditions {
                         "Ready",
                         false,
                         "Failed",
-                        "it is left out: an older export is of another type",
+                        "this export is excluded because an older export has a different type",
                         now)
                 : Condition.of(
                         "Ready",
@@ -169,7 +168,9 @@ public final class ExportConditions {
         return service.resolution().conflicts();
     }
 
-    /** Several are joined with commas, as the API has it. */
+    /**
+ * Joins the reasons with commas, as the MCS API specifies.
+ */
     private static String reasons(Exported service) {
         return conflicts(service).stream()
                 .map(conflict -> conflict.field().reason())

@@ -34,9 +34,10 @@ public final class ExportReporter {
     }
 
     /**
-     * @param exports the member's own
-     * @param services the services that the member reports
-     */
+ * Updates the conditions that have changed.
+ * @param exports the ServiceExports in the member
+ * @param services the services observed in the member
+ */
     public void report(
             Collection<Document> exports,
             Map<ServiceRef, MemberService> services,

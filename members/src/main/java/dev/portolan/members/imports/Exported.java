@@ -17,12 +17,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A service that is exported and has something behind it.
- *
+ * An exported service, merged from all member clusters that export it.
  * @param since the creation time of the oldest export
- * @param resolution the merged service and its conflicts
- * @param exporters what each reports, in the order of their names, without those of another type
- *     than is served; a member that does not answer keeps its place
+ * @param resolution the merged properties and their conflicts
+ * @param exporters the report of each exporting member, sorted by member name; includes unreachable members, but not those excluded by a type conflict
  */
 public record Exported(
         ServiceRef service,
@@ -34,17 +32,15 @@ public record Exported(
     }
 
     /**
-     * A service as one member has it.
-     *
-     * @param seen the revision at which it was first reported
-     */
+ * One member's report of a service.
+ * @param seen the revision at which it was first reported
+ */
     public record Reported(Revision seen, MemberService service) {}
 
     /**
-     * Adds up what is exported.
-     *
-     * @param everywhere the exports of the federation, and since when each is there
-     */
+ * Merges the members' reports into one entry per exported service.
+ * @param everywhere the creation time of each federation-wide ServiceExport
+ */
     public static List<Exported> of(Map<ServiceRef, Instant> everywhere, List<Reported> services) {
         Map<ServiceRef, List<Export>> exports = new TreeMap<>();
         for (Reported reported : services) {

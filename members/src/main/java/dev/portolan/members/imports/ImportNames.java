@@ -8,7 +8,9 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.service.ServicePort;
 import dev.portolan.model.workload.ServiceRef;
 
-/** Names and labels of what stands for an import inside a member. */
+/**
+ * The names and labels of the objects that represent an imported service in a member cluster.
+ */
 public final class ImportNames {
     /** Label of derived Services and EndpointSlices: the imported service (KEP-1645). */
     public static final String SERVICE_NAME = "multicluster.kubernetes.io/service-name";
@@ -22,7 +24,9 @@ public final class ImportNames {
 
     private ImportNames() {}
 
-    /** The derived Service's name: a DNS label, so that long names end in a digest. */
+    /**
+ * Returns the name of the derived Service. It must be a DNS label, so a long name is truncated and ends in a hash.
+ */
     static String service(String imported) {
         String name = PREFIX + imported;
         if (name.length() <= LONGEST_SERVICE) {
@@ -32,7 +36,9 @@ public final class ImportNames {
         return name.substring(0, LONGEST_SERVICE - DIGEST - 1) + "-" + digest;
     }
 
-    /** The name of the first EndpointSlice with one exporting cluster's endpoints. */
+    /**
+ * Returns the name of the first EndpointSlice for one exporting cluster.
+ */
     static String slice(String imported, ClusterName source) {
         return service(imported) + "." + source;
     }
@@ -50,7 +56,9 @@ public final class ImportNames {
                 port.appProtocol());
     }
 
-    /** An object that stands for an import, or for a part of one. */
+    /**
+ * Returns a new object with the metadata that marks it as part of an import.
+ */
     static ObjectNode object(String apiVersion, String kind, ServiceRef imported, String name) {
         ObjectNode object =
                 Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);

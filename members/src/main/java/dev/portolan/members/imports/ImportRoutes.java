@@ -12,26 +12,34 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Which exporters take the traffic of an importing member: those of the best kind that there is, so
- * that an import is never without endpoints because somebody does not answer. Pure.
+ * Selects the exporting clusters that receive an importing member's traffic. If no exporter is healthy, the next best are used, so that failed health checks never leave an import without endpoints. Pure.
  */
 final class ImportRoutes {
     private ImportRoutes() {}
 
-    /** How good an exporter is for an importing member, the best first. */
+    /**
+ * The suitability of an exporter for one importing member, best first.
+ */
     private enum Route {
         OPEN,
-        /** All work is to leave it, or all clients of the service. */
+        /**
+ * The exporting member, or the service in it, is drained.
+ */
         DRAINED,
-        /** It does not answer the federation. */
+        /**
+ * The exporting member is unknown, or neither Ready nor Serving.
+ */
         SILENT,
-        /** Its gateway does not answer the importing member. */
+        /**
+ * The importing member's agent cannot reach the exporter.
+ */
         BROKEN
     }
 
     /**
-     * @param members all that there are
-     */
+ * Returns the exporters of the best available quality among those with ready endpoints.
+ * @param members all members of the federation
+ */
     static Set<ClusterName> open(
             MemberCluster importer,
             Collection<MemberService.Spec> exporters,

@@ -13,16 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The fields that a ServiceImport has both in the federation and in each member. */
+/**
+ * Writes the ServiceImport fields that are common to the control cluster and the member clusters.
+ */
 public final class ImportSpec {
     private ImportSpec() {}
 
     /**
-     * Replaces spec and clusters; other fields stay as they are, and labels and annotations that
-     * are not there already are added.
-     *
-     * @param ips of the import where this is, if it has any there
-     */
+ * Sets the spec and {@code status.clusters}, and adds missing exported labels and annotations. Other fields are unchanged.
+ * @param ips the import's virtual IPs in the target cluster; may be empty
+ */
     public static void fill(ObjectNode root, Exported service, List<String> ips) {
         label(root, service);
         ObjectNode spec =
@@ -54,7 +54,9 @@ public final class ImportSpec {
                         root.withObject(path).putIfAbsent(key, TextNode.valueOf(value)));
     }
 
-    /** Services have the same fields for it as ServiceImports. */
+    /**
+ * Sets the session affinity fields, which are the same in a Service and a ServiceImport.
+ */
     static void affinity(ObjectNode spec, Optional<Integer> seconds) {
         spec.put("sessionAffinity", seconds.isPresent() ? "ClientIP" : "None");
         spec.remove("sessionAffinityConfig");

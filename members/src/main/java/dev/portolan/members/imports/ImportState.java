@@ -26,7 +26,9 @@ record ImportState(
         List<ClusterName> unroutable) {
     private static final String READY = "Ready";
 
-    /** Empty while a new import waits for its address, so that no client sees it without one. */
+    /**
+ * Builds the ServiceImport. Returns empty while a new import waits for its cluster IP, so that no client sees it without one.
+ */
     Optional<ObjectNode> serviceImport(String apiVersion, Instant now) {
         if (awaitsAddress() && existing.isEmpty()) {
             return Optional.empty();
@@ -56,9 +58,8 @@ record ImportState(
     }
 
     /**
-     * The first condition is dated by the objects and not by the clock. Otherwise every plan would
-     * differ from the last until the write is observed, and a failing write would never back off.
-     */
+ * Returns the conditions. The initial transition time comes from the objects, not the clock. Otherwise every plan would differ from the last until the write is observed, and a failing write would never back off.
+ */
     private List<Condition> conditions(Instant now) {
         List<Condition> before =
                 existing.stream()

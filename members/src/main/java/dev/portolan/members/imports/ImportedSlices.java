@@ -19,12 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The EndpointSlices of one import in one member (KEP-1645, <i>Tracking Endpoints</i>). A slice has
- * endpoints of one exporter, and only the ports that this exporter backs. Pods in the importer's
- * pod network are reached directly, all others through their cluster's gateway. Pure.
+ * Builds the EndpointSlices of one imported service in one member cluster (KEP-1645, <i>Tracking Endpoints</i>). A slice has the endpoints of one exporter, and only the ports that this exporter serves. Pods in the importer's pod network are reached directly, all others through their cluster's gateway. Pure.
  */
 final class ImportedSlices {
-    /** The most endpoints that Kubernetes accepts in one slice. */
+    /**
+ * The maximum number of endpoints that Kubernetes accepts in one slice.
+ */
     private static final int MAX_ENDPOINTS = 1_000;
 
     private final Exported service;
@@ -56,7 +56,7 @@ final class ImportedSlices {
                         .filter(exporter -> !service.resolution().lostEveryPort(exporter.ports()))
                         .toList();
         Set<ClusterName> preferred = ImportRoutes.open(importer, exporters, members);
-        // A drained or silent exporter keeps the ports that no better exporter has.
+        // A drained or unhealthy exporter still serves the ports that no better exporter has.
         Map<ClusterName, List<ServicePort>> openPorts = new HashMap<>();
         for (ServicePort port : ports) {
             var backing =

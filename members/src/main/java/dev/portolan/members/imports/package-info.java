@@ -1,6 +1,5 @@
 /**
- * Imports by the multi-cluster services API (KEP-1645): which services are imported where, and the
- * Service and EndpointSlices that stand for them in an importing member.
+ * Service imports as defined by the Multi-Cluster Services (MCS) API, KEP-1645. This package merges the exports of each service, and builds the ServiceImport, Service and EndpointSlices for each importing member cluster.
  */
 @NullMarked
 package dev.portolan.members.imports;

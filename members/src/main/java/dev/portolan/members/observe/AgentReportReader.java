@@ -24,9 +24,9 @@ final class AgentReportReader {
     private AgentReportReader() {}
 
     /**
-     * @param report the valid part of the report
-     * @param problem the last invalid part; empty if there is none
-     */
+ * @param report the valid part of the report
+ * @param problem the last validation error; empty if there is none
+ */
     record Result(AgentReport report, String problem) {}
 
     static Result read(Document configMap) {
@@ -41,7 +41,7 @@ final class AgentReportReader {
                     samples.add(sample);
                 } else {
                     problem =
-                            "latency to %s cannot be %s ms (p99 %s ms)"
+                            "invalid latency to %s: p50 %s ms, p99 %s ms"
                                     .formatted(sample.to(), sample.p50Millis(), sample.p99Millis());
                 }
             }

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts the memory of one member's informer caches. A namespace that holds half as much, summed
- * over all members, is truncated: its large types stop growing, so that the other namespaces are
- * still observed. Thread-safe.
+ * The memory budget of one member cluster's informer caches. A namespace whose usage across all members reaches half of this budget is <i>truncated</i>: the caches of its large types stop growing, so that other namespaces can still be observed. Thread-safe.
  */
 final class CacheBudget {
-    /** The key, and its entries in the cache and in snapshots. */
+    /**
+ * The overhead of an object's key and of its map entries in the cache and in snapshots.
+ */
     private static final int BYTES_PER_OBJECT = 256;
 
     /**
@@ -48,7 +48,9 @@ final class CacheBudget {
         this.maxBytes = maxBytes;
     }
 
-    /** Counts a change if it fits; null stands for an absent object. Shrinking always fits. */
+    /**
+ * Charges a change to the budget if it fits; null means an absent object. Shrinking always fits.
+ */
     synchronized Verdict replace(
             ResourceKey key, @Nullable Document before, @Nullable Document after) {
         long growth = bytes(key, after) - bytes(key, before);
@@ -74,7 +76,9 @@ final class CacheBudget {
         return maxBytes;
     }
 
-    /** Returns the namespaces of which the caches have missed a change. */
+    /**
+ * Returns the namespaces for which the caches have dropped a change.
+ */
     synchronized Set<Namespace> truncated() {
         return Set.copyOf(bytesAtTruncation.keySet());
     }

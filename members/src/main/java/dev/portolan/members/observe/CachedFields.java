@@ -18,16 +18,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reduces a member's objects to the fields that {@link Observation} reads. A controller copies a
- * template of up to 1.5 MB into every pod, ReplicaSet, Job and claim. The federation's own copies
- * stay whole, to detect drift. Pure.
+ * Reduces a member's objects to the fields that {@link Observation} reads, before they enter the informer cache. This saves memory, because controllers copy a template of up to 1.5 MB into every pod, ReplicaSet, Job and claim. Propagated objects stay complete for drift detection. Pure.
  */
 final class CachedFields {
     private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
 
     private CachedFields() {}
 
-    /** Returns the part to cache; empty for a pod that has ended. */
+    /**
+ * Returns the part to cache; empty for a terminated pod.
+ */
     static Optional<Document> of(ResourceType type, Document object, FederationUid federation) {
         if (type.equals(ResourceType.PODS)) {
             return ENDED.contains(object.text("status", "phase"))

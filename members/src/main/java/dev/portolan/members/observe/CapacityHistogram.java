@@ -12,9 +12,7 @@ import java.util.TreeMap;
 import java.util.stream.Gatherers;
 
 /**
- * Counts equal nodes together. Up to {@link #EXACT_SHAPES} shapes the histogram is exact. Beyond
- * that, neighbouring shapes of a pool are replaced by their mean, which keeps the totals but for
- * rounding and leaves at most one more shape for each pool. Pure.
+ * Summarizes a member's nodes as a histogram of {@link NodeShape}s: nodes of one pool with equal allocatable and free capacity. Up to {@link #EXACT_SHAPES} shapes, the histogram is exact. Beyond that, similar shapes of a pool are replaced by their mean, which preserves the totals except for rounding and exceeds the limit by at most one shape per pool. Pure.
  */
 final class CapacityHistogram {
     static final int EXACT_SHAPES = 256;

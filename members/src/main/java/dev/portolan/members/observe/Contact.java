@@ -1,10 +1,14 @@
 package dev.portolan.members.observe;
 
-/** The sign of life in the latest probe of a member, without any damping. */
+/**
+ * The evidence from the latest health probe that a member cluster is alive. Unlike the Ready condition, it has no timeout or flap damping.
+ */
 public enum Contact {
     /** The probe succeeded. */
     ANSWERING,
-    /** The API server refused the probe, which proves that the member is up. */
+    /**
+ * The API server responded with an error, which proves that the member is up.
+ */
     REFUSING,
     /** The probe found no sign that the member can run pods. */
     NONE,

@@ -21,14 +21,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
-/** The newest view of every member. Safe for use by many threads; readers see immutable views. */
+/**
+ * The leader's in-memory cache of the latest {@link MemberView} of every member cluster. The probe, observe and apply loops update it, and status reports are built from it. Thread-safe; views are immutable.
+ */
 public final class FleetBoard {
     private final ConcurrentSkipListMap<ClusterName, MemberView> views =
             new ConcurrentSkipListMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final FleetCacheUsage cacheUsage = new FleetCacheUsage();
 
-    // The copies of workloads, indexed both ways; guarded by this.
+    // The replica counts of workloads, indexed by member and by workload; guarded by this.
     private final Map<ClusterName, Map<ResourceKey, Copy>> copiesByMember = new HashMap<>();
     private final Map<ResourceKey, Map<ClusterName, Copy>> copiesByWorkload = new HashMap<>();
     private @Nullable Map<ResourceKey, Map<ClusterName, Copy>> copiesSnapshot;
@@ -72,7 +74,9 @@ public final class FleetBoard {
         update(member, view -> view.withProblems(problems));
     }
 
-    /** A member that there is no connection to, and why. */
+    /**
+ * Marks a member as not Ready because no connection to it can be opened.
+ */
     public void setUnusable(ClusterName member, MemberDirectory.Reason reason, String message) {
         update(
                 member,
@@ -82,7 +86,9 @@ public final class FleetBoard {
                                         false, reason.name(), message, Contact.NOT_PROBED)));
     }
 
-    /** Forgets a member that has left the federation. */
+    /**
+ * Removes a member that has left the federation.
+ */
     public synchronized void remove(ClusterName member) {
         views.remove(member);
         publish(member);
@@ -97,9 +103,8 @@ public final class FleetBoard {
     }
 
     /**
-     * Returns the copies of workloads in the Ready members, as an immutable snapshot. It is at
-     * least as new as any view that was read before.
-     */
+ * Returns an immutable snapshot of each workload's replica counts in the Ready members. It is at least as recent as any view read earlier.
+ */
     public synchronized Map<ResourceKey, Map<ClusterName, Copy>> copies() {
         if (copiesSnapshot == null) {
             copiesSnapshot = ImmutableCopy.of(copiesByWorkload);

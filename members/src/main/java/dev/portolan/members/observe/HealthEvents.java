@@ -36,8 +36,8 @@ public final class HealthEvents {
     private String reportProblem = "";
 
     /**
-     * @param stored the member as last reported; its conditions are not announced again
-     */
+ * @param stored the stored MemberCluster; its existing conditions cause no new events
+ */
     HealthEvents(ClusterName member, Optional<MemberCluster> stored, Recorder recorder) {
         this.member = member;
         this.recorder = recorder;
@@ -82,7 +82,9 @@ public final class HealthEvents {
         }
     }
 
-    /** Announces why the workloads of a member that is not Ready stay or move. */
+    /**
+ * Records a change of the Serving condition, which explains why the workloads of a member that is not Ready stay or move.
+ */
     synchronized void stored(MemberCluster cluster) {
         if (cluster.isReady()) {
             reasons.remove(MemberCluster.SERVING);

@@ -31,10 +31,9 @@ final class HeartbeatTracker {
     }
 
     /**
-     * Records a reading.
-     *
-     * @param renewTime of the Lease; empty if there is no Lease
-     */
+ * Records a read of the Lease.
+ * @param renewTime the Lease's {@code spec.renewTime}; empty if there is no Lease
+ */
     void read(Optional<Instant> renewTime, Instant now) {
         boolean beat =
                 health.equals(AgentHealth.UNKNOWN)

@@ -60,7 +60,9 @@ final class InformerStore implements ItemStore<GenericKubernetesResource> {
         return objects;
     }
 
-    /** Returns true if the member's budget was exceeded. The store then takes nothing more. */
+    /**
+ * Returns true if the member's budget was exceeded. The store then ignores all changes.
+ */
     boolean hasOverflowed() {
         return overflowed;
     }

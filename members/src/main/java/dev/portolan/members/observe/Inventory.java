@@ -8,7 +8,10 @@ import dev.portolan.model.quantity.ResourceVector;
 import java.util.List;
 import java.util.Set;
 
-/** What a member offers, as {@code MemberCluster.status} has it; see there for the fields. */
+/**
+ * The capacity and capabilities of a member cluster. The components are those of {@code MemberCluster.status}.
+ * @param foreign the resources requested by pods that this federation did not place
+ */
 public record Inventory(
         String kubernetesVersion,
         Set<String> apis,
@@ -24,13 +27,15 @@ public record Inventory(
         storage = List.copyOf(storage);
     }
 
-    /** Whether a report can be true. */
+    /**
+ * The result of validating a collected inventory.
+ */
     sealed interface Verdict {}
 
     record Trusted(Inventory inventory) implements Verdict {}
 
     /**
-     * @param reason what cannot be true in it
-     */
+ * An inventory that was rejected for an impossible value, such as a negative quantity.
+ */
     record Quarantined(String reason) implements Verdict {}
 }

@@ -10,8 +10,8 @@ import java.util.Map;
 /** Filters out changes of latency that are too small to change a decision. Pure. */
 public final class LatencyJitter {
     /**
-     * A median that moves by less than this share of itself, or by less than this time, is jitter.
-     */
+ * A change of the median is jitter if it is below this fraction or below {@link #JITTER_MILLIS}.
+ */
     private static final double JITTER_SHARE = 0.10;
 
     private static final double JITTER_MILLIS = 0.5;

@@ -21,7 +21,9 @@ import java.util.function.BinaryOperator;
 
 /** Reads the {@link MemberFacts} from a member's objects. Pure. */
 final class MemberFactsReader {
-    /** Keeps a MemberCluster small. Adopted workloads leave the list and make room for more. */
+    /**
+ * Limits the size of a MemberCluster. Adopted workloads leave the list, so the remaining ones appear later.
+ */
     private static final int MAX_ADOPTABLE = 5_000;
 
     private MemberFactsReader() {}

@@ -8,19 +8,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides a member's {@code Ready} condition from a series of probes.
- *
- * <p>A Ready member becomes not Ready when its probes have failed for the timeout, or at once when
- * it denies access. To return it has to answer for one probe interval. That period doubles each
- * time the member is lost again soon after a return, which damps flapping. The agent's heartbeat
- * plays no part: a crashed agent says nothing about the workloads.
- *
- * <p>Does no I/O and reads no clock. Used by one thread.
+ * Derives a member cluster's {@code Ready} condition from a series of probes.
+ * 
+ * <p>A Ready member becomes not Ready when its probes have failed for the timeout, or immediately when it denies access. To recover from an outage, it must respond for one probe interval. That period doubles each time the member fails again soon after a recovery, which damps flapping. The agent's heartbeat is ignored, because a crashed agent does not affect workloads.
+ * 
+ * <p>Does no I/O and reads no clock. Not thread-safe.
  */
 final class MemberHealth {
     private static final String RECOVERING = "Recovering";
 
-    /** A loss within this many timeouts of the last return counts as a flap. */
+    /**
+ * An outage within this many heartbeat timeouts of the last recovery counts as a flap.
+ */
     private static final int FLAP_TIMEOUTS = 20;
 
     private static final int MAX_DOUBLINGS = 5;
@@ -49,11 +48,9 @@ final class MemberHealth {
     }
 
     /**
-     * Records a successful probe.
-     *
-     * @param observed whether the member's objects were read since the connection last broke; a
-     *     member must not return with the replica counts from before its loss
-     */
+ * Records a successful probe.
+ * @param observed whether the member's objects were read since the connection last broke; a member must not become Ready with replica counts from before the outage
+ */
     MemberView.Health succeeded(boolean observed, Instant now) {
         if (health.contact() != Contact.ANSWERING) {
             answeringSince = now;
@@ -98,13 +95,16 @@ final class MemberHealth {
         }
         ready = false;
         damped |= !failure.isAboutAccess();
-        // Network errors alternate during one outage; each new message would be a write.
+        // Network errors vary during one outage. Keep the first message, because each change is a
+        // write to the store.
         String reason = failure.reason().name();
         boolean repeated = reason.equals(health.reason()) && !failure.isAboutAccess();
         return decide(reason, repeated ? health.message() : failure.message(), contact, false);
     }
 
-    /** One failure is never enough: the time may have passed in a pause of this process. */
+    /**
+ * Returns true if the timeout has passed and the previous probe also failed. One failure is not enough, because this process may have been paused.
+ */
     private boolean hasTimedOut(Instant now) {
         return health.contact() != Contact.ANSWERING
                 && !now.isBefore(lastSuccess.plus(options.heartbeatTimeout()));

@@ -26,8 +26,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Watches one member's objects and puts what they say on the board. The {@link MemberProber}
- * connects and disconnects it; another thread calls {@link #observe} after each change.
+ * Watches the objects of one member cluster and publishes the derived state to the {@link FleetBoard}. The {@link MemberProber} connects and disconnects it; another thread calls {@link #observe} after each change.
  */
 public final class MemberObserver implements AutoCloseable {
     private static final Set<ResourceType> EVERYTHING =
@@ -85,7 +84,9 @@ public final class MemberObserver implements AutoCloseable {
         this.watches = new MemberWatches(connection, board.cacheUsage());
     }
 
-    /** The signal to observe again; the watches raise it. */
+    /**
+ * Returns the signal that the watches raise when {@link #observe} should run again.
+ */
     public Signal changed() {
         return changed;
     }
@@ -116,7 +117,7 @@ public final class MemberObserver implements AutoCloseable {
         // Without this list, an apply would reset the replicas of every autoscaled workload.
         watch(ResourceType.AUTOSCALERS, Map.of(), Need.UNLESS_DENIED);
         watch(ResourceType.CRON_JOBS, Map.of(), Need.OPTIONAL);
-        // The claims that a StatefulSet creates do not carry the federation's label.
+        // The claims that a StatefulSet creates lack the federation label, so watch all claims.
         watch(ResourceType.VOLUME_CLAIMS, Map.of(), Need.OPTIONAL);
         LABELLED.forEach(type -> watch(type, ours(), Need.OPTIONAL));
         watch(
@@ -129,7 +130,9 @@ public final class MemberObserver implements AutoCloseable {
         }
     }
 
-    /** Stops all watches after an outage. The board keeps the last observation. */
+    /**
+ * Stops all watches after an outage. The status cache keeps the last observation.
+ */
     synchronized void disconnect() {
         probation.outage(current ? Optional.of(watches.all(ResourceType.PODS)) : Optional.empty());
         connected = false;
@@ -137,12 +140,16 @@ public final class MemberObserver implements AutoCloseable {
         watches.close();
     }
 
-    /** Returns true if the board has an observation from the running watches. */
+    /**
+ * Returns true if the status cache has an observation from the running watches.
+ */
     boolean isCurrent() {
         return current;
     }
 
-    /** The reason why a member whose API server answers is unusable, if there is one. */
+    /**
+ * Returns the reason why the member is unusable even though its API server responds, if any.
+ */
     Optional<ProbeFailure> failure() {
         List<Document> nodes = watches.all(ResourceType.NODES);
         if (current && !nodes.isEmpty() && nodes.stream().noneMatch(StockTaking::isReady)) {
@@ -166,7 +173,9 @@ public final class MemberObserver implements AutoCloseable {
                 changed::raise);
     }
 
-    /** Starts over, because an observation without a required watch would miss its objects. */
+    /**
+ * Stops all watches if one has exceeded the memory budget, because an observation would miss its objects.
+ */
     private synchronized void dropOverflowedWatches() {
         if (watches.hasOverflowed()) {
             disconnect();
@@ -175,7 +184,7 @@ public final class MemberObserver implements AutoCloseable {
 
     private synchronized void checkTruncatedNamespaces() {
         if (connected && watches.budget().hasRoomAgain()) {
-            watches.close(); // only a new list brings the objects that were left out
+            watches.close(); // only a relist recovers the dropped objects
             connect();
         }
         for (Namespace namespace : watches.budget().truncated()) {
@@ -203,10 +212,9 @@ public final class MemberObserver implements AutoCloseable {
     }
 
     /**
-     * The federation's input to an observation.
-     *
-     * @param appliedTypes further types of which the member may hold copies
-     */
+ * The control cluster's state that an observation depends on.
+ * @param appliedTypes additional types of which the member may hold propagated objects
+ */
     public record Context(
             Intents intents,
             Map<ServiceRef, ExportTerms> exports,
@@ -214,10 +222,9 @@ public final class MemberObserver implements AutoCloseable {
             Set<ResourceType> appliedTypes) {}
 
     /**
-     * Puts the member's objects on the board.
-     *
-     * @return whether all watches have been filled; before that nothing is put there
-     */
+ * Updates the member's view from the informer caches.
+ * @return false, without an update, if the caches have not synced yet
+ */
     public synchronized boolean observe(Context context) {
         if (!connected) {
             return false;
@@ -248,12 +255,14 @@ public final class MemberObserver implements AutoCloseable {
         current = true;
         String now = board.view(connection.member()).quarantined();
         if (!now.isEmpty() && !now.equals(before)) {
-            warnings.accept("ReportQuarantined", "its inventory is not taken over: " + now);
+            warnings.accept("ReportQuarantined", "the member's inventory is invalid and was ignored: " + now);
         }
         return true;
     }
 
-    /** The ServiceExports that the member has itself, as the watch has seen them last. */
+    /**
+ * Returns the member's ServiceExports from the informer cache.
+ */
     public Collection<Document> exports() {
         return watches.all(ResourceType.SERVICE_EXPORTS);
     }

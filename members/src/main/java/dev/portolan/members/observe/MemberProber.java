@@ -98,10 +98,9 @@ public final class MemberProber implements AutoCloseable {
     }
 
     /**
-     * Probes until the thread is interrupted.
-     *
-     * @throws InterruptedException always, as the loop's end
-     */
+ * Probes until the thread is interrupted.
+ * @throws InterruptedException when the thread is interrupted; the method never returns normally
+ */
     public void run() throws InterruptedException {
         while (true) {
             MemberView.Health now = probe().withAgent(heartbeats.health());
@@ -129,7 +128,7 @@ public final class MemberProber implements AutoCloseable {
     private MemberView.Health probe() throws InterruptedException {
         Optional<ProbeFailure> apiFailure = askApi();
         if (Thread.interrupted()) {
-            throw new InterruptedException(); // the failure is ours, not the member's
+            throw new InterruptedException(); // an interrupted request is not a failure of the member
         }
         Optional<ProbeFailure> failure = apiFailure.or(observer::failure);
         if (failure.isEmpty()) {
@@ -137,7 +136,8 @@ public final class MemberProber implements AutoCloseable {
         }
         MemberView.Health now = health.failed(failure.get(), clock.instant());
         if (apiFailure.isPresent() && !now.ready().orElse(true)) {
-            // A watch may have broken silently, so all of them start again with the next answer.
+            // A watch may have broken silently, so restart all of them after the next successful
+            // probe.
             watches.close();
             observer.disconnect();
             heartbeats.reset();
@@ -169,7 +169,9 @@ public final class MemberProber implements AutoCloseable {
         }
     }
 
-    /** Runs before the watches start, so a duplicate reports no capacity and gets no writes. */
+    /**
+ * Checks that the endpoint is the cluster that joined, and is not already another member. Runs before the watches start, so a duplicate reports no capacity and gets no writes.
+ */
     private Optional<ProbeFailure> identify() throws InterruptedException {
         Optional<String> id = ClusterIdentities.read(connection);
         String known = stored.get().map(member -> member.status().clusterId()).orElse("");
@@ -177,8 +179,7 @@ public final class MemberProber implements AutoCloseable {
             return Optional.of(
                     new ProbeFailure(
                             ProbeFailure.Reason.WrongCluster,
-                            "the endpoint leads to another cluster than the one that joined"
-                                    + " (another UID of kube-system)"));
+                            "the endpoint is not the cluster that joined (the UID of kube-system differs)"));
         }
         ClusterName holder =
                 id.isEmpty()
@@ -206,7 +207,9 @@ public final class MemberProber implements AutoCloseable {
         }
     }
 
-    /** A new agent comes with CRDs, which the credentials may not be allowed to watch. */
+    /**
+ * Repeats API discovery periodically, after a CRD change, and for a new agent. An agent is installed with CRDs, which the credentials may not be allowed to watch.
+ */
     private void discoverIfDue(boolean newAgent) {
         boolean changed = definitionsChanged.getAndSet(false);
         if (changed || newAgent || !clock.instant().isBefore(discoveryDue)) {
@@ -264,7 +267,9 @@ public final class MemberProber implements AutoCloseable {
         }
     }
 
-    /** Stops the watches; no report reaches the board afterwards. */
+    /**
+ * Stops the watches; no agent report reaches the status cache afterwards.
+ */
     @Override
     public synchronized void close() {
         watches.close();

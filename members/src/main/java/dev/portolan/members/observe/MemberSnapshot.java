@@ -15,9 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The objects of one member that are watched, at about one moment. Immutable.
- *
- * @param synced whether every watch has been filled once; before that, what is missing says nothing
+ * An immutable copy of one member cluster's informer caches. It is not atomic across types.
+ * @param synced whether all caches have synced; until then, a missing object may still exist
  * @param unwatchable types that cannot be listed, each with the reason and the remedy
  */
 public record MemberSnapshot(
@@ -33,7 +32,9 @@ public record MemberSnapshot(
         unwatchable = Map.copyOf(unwatchable);
     }
 
-    /** A snapshot of a member that refuses no watch. */
+    /**
+ * Creates a snapshot without unwatchable types.
+ */
     public MemberSnapshot(Map<ResourceType, Map<ResourceKey, Document>> objects, boolean synced) {
         this(objects, synced, Map.of());
     }
@@ -47,9 +48,8 @@ public record MemberSnapshot(
     }
 
     /**
-     * What this federation has put here. Endpoint slices that the member derives from a Service
-     * inherit its labels, and what has an owner is its owner's: neither counts.
-     */
+ * Returns the objects that this federation has applied and that are not being deleted. Objects that merely inherit the federation label are excluded: the EndpointSlices that the member generates for a Service, and objects with an owner.
+ */
     public Map<ResourceKey, Document> carried(FederationUid federation) {
         Map<ResourceKey, Document> carried = new HashMap<>();
         objects.forEach((type, byKey) ->
@@ -68,7 +68,9 @@ public record MemberSnapshot(
         return carried;
     }
 
-    /** Imported EndpointSlices are ours although their ServiceImport owns them (KEP-1645). */
+    /**
+ * Returns true for a ServiceImport owner. Portolan manages imported EndpointSlices although their ServiceImport owns them (KEP-1645).
+ */
     private static boolean isServiceImport(JsonNode owner) {
         return owner.path("kind").asText().equals("ServiceImport");
     }

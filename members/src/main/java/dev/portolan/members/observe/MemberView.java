@@ -16,12 +16,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * All that is known of one member now. Immutable; each part comes from a loop of its own.
- *
- * @param inventory the newest one that was trusted
- * @param quarantined what cannot be true in the newest report; empty where all can
- * @param report what its agent has said last of the ways to the others
- * @param observed whether the member's objects have been seen since this node leads
+ * The leader's current knowledge of one member cluster. The probe, observe and apply loops each contribute a part. Immutable.
+ * @param inventory the latest valid inventory
+ * @param quarantined the reason why the latest inventory was rejected; empty if it was valid
+ * @param report the agent's latest latency and reachability measurements
+ * @param observed whether the member's objects have been read since this node became the leader
+ * @param carried the member's objects that this federation manages
+ * @param problems the reason for each object whose write failed or is deferred
  */
 public record MemberView(
         ClusterName member,
@@ -62,7 +63,7 @@ public record MemberView(
                 new Health(
                         Optional.empty(),
                         "NotYetSeen",
-                        "not yet seen",
+                        "the member has not been probed yet",
                         Contact.NOT_PROBED,
                         false,
                         AgentHealth.UNKNOWN);
@@ -73,9 +74,8 @@ public record MemberView(
         }
 
         /**
-         * Returns true if objects may be applied and deleted. After a return the scheduler goes
-         * first, so that replicas which it is about to assign again are not deleted.
-         */
+ * Returns true if objects may be applied and deleted. Writes pause briefly after a recovery, so that replicas that the scheduler is about to reassign to the member are not deleted.
+ */
         public boolean acceptsWrites() {
             return ready.orElse(false) && !justReturned;
         }

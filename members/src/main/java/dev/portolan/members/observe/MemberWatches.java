@@ -90,7 +90,9 @@ final class MemberWatches implements AutoCloseable {
         });
     }
 
-    /** Copies the complete caches, and explains those that the member refuses to fill. */
+    /**
+ * Copies the synced caches, and records the reason for each type that cannot be listed.
+ */
     MemberSnapshot snapshot() {
         Map<ResourceType, Map<ResourceKey, Document>> objects = new HashMap<>();
         Map<ResourceType, String> unwatchable = new HashMap<>();
@@ -121,7 +123,9 @@ final class MemberWatches implements AutoCloseable {
         return entry == null ? List.of() : List.copyOf(entry.watch().objects().values());
     }
 
-    /** The member's refusal to list a required type, if there is one. */
+    /**
+ * Returns the failure to list a required type, if any.
+ */
     Optional<ProbeFailure> refusal() {
         return watches.values().stream()
                 .filter(Entry::required)

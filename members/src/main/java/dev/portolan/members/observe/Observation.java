@@ -22,15 +22,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 
-/** Turns a member's objects into what the federation knows of it. Pure. */
+/**
+ * Derives the inventory, workload reports and service reports of a {@link MemberView} from a member cluster's objects. Pure.
+ */
 final class Observation {
     private Observation() {}
 
     /**
-     * @param exports the exported services
-     * @param version as {@code /version} gave it
-     * @param readyLimit the most of a workload's pods that a move may count as ready
-     */
+ * @param exports the federation-wide service exports
+ * @param version the Kubernetes version from {@code /version}
+ * @param readyLimit gives the maximum number of a workload's pods that a move may count as ready
+ */
     record Input(
             ClusterName member,
             MemberSnapshot snapshot,
@@ -42,7 +44,9 @@ final class Observation {
             Set<String> apis,
             ToIntFunction<List<Document>> readyLimit) {}
 
-    /** The view with what the objects say now. */
+    /**
+ * Returns the view updated from the snapshot.
+ */
     static MemberView of(MemberView before, Input input) {
         MemberSnapshot snapshot = input.snapshot();
         Map<ResourceKey, Document> carried = snapshot.carried(input.federation());
@@ -73,7 +77,9 @@ final class Observation {
                 .withFacts(MemberFactsReader.read(snapshot, input.federation()));
     }
 
-    /** Pods that await adoption are not foreign load: their placement has to reserve their room. */
+    /**
+ * Returns true for another federation's workload. Its pods do not count as foreign load, because the Placement that adopts them must be able to reserve their capacity.
+ */
     private static boolean isAdoptable(Input input, ResourceKey root) {
         return input.snapshot()
                 .find(root)
@@ -82,9 +88,8 @@ final class Observation {
     }
 
     /**
-     * A pod is ours while its workload carries our label, or has just gone and a placement still
-     * knows it.
-     */
+ * Returns true if a Placement covers the workload, and its object in the member is either managed by this federation or already deleted.
+ */
     private static boolean isPlaced(
             Intents intents,
             Map<ResourceKey, Document> carried,
@@ -112,7 +117,7 @@ final class Observation {
                 running.merge(pod.root(), 1, Integer::sum);
             }
         } catch (IllegalArgumentException e) {
-            used.clear(); // the same report is quarantined; counts of replicas do not depend on it
+            used.clear(); // the same error quarantines the inventory; replica counts are unaffected
         }
         Map<ResourceKey, WorkloadReport> workloads = new HashMap<>();
         carried.forEach((key, live) ->

@@ -19,10 +19,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A member's pods that hold resources, each with the object at the root of its owners.
- *
- * @param pods those that have a node and have not ended
- * @param pending those that no node takes
+ * The scheduled and the unschedulable pods of a member cluster, each resolved to its top-level owner.
+ * @param pods the pods that are bound to a node and have not terminated
+ * @param pending the unschedulable pods
  */
 record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
     private static final int DEEPEST_OWNER = 8;
@@ -34,19 +33,18 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
     }
 
     /**
-     * @param root the workload that made the pod, through ReplicaSets and the like; the pod itself
-     *     where it has no owner
-     */
+ * @param root the top-level controller, such as the Deployment of the pod's ReplicaSet; the pod itself if it has none
+ */
     record RunningPod(Document pod, String node, ResourceVector requests, ResourceKey root) {}
 
     /**
-     * @param why in the words of the member's scheduler
-     */
+ * @param why the message of the member's scheduler
+ */
     record PendingPod(ResourceKey root, Instant since, String why) {}
 
     /**
-     * @throws IllegalArgumentException where a pod's request is not a quantity; names the pod
-     */
+ * @throws IllegalArgumentException if a pod's request is not a valid quantity; the message names the pod
+ */
     static PodIndex of(MemberSnapshot snapshot) {
         List<RunningPod> running = new ArrayList<>();
         List<PendingPod> pending = new ArrayList<>();
@@ -68,7 +66,9 @@ record PodIndex(List<RunningPod> pods, List<PendingPod> pending) {
         return new PodIndex(running, pending);
     }
 
-    /** Groups all pods that have not ended by the workload at the root of their owners. */
+    /**
+ * Groups the pods that have not terminated by their top-level owner.
+ */
     static Map<ResourceKey, List<Document>> byWorkload(MemberSnapshot snapshot) {
         return snapshot.all(ResourceType.PODS).stream()
                 .filter(pod -> !ENDED.contains(pod.text("status", "phase")))

@@ -38,10 +38,9 @@ final class PodRefusals {
     }
 
     /**
-     * Returns the refusal that a workload meets now, if any.
-     *
-     * @param pods its pods that have not ended
-     */
+ * Returns the refusal that currently blocks a workload, if any.
+ * @param pods the workload's pods that have not terminated
+ */
     Optional<WorkloadReport.Refused> of(ResourceType type, Document workload, List<Document> pods) {
         boolean lacksReplicas = pods.size() < workload.at("spec", "replicas").asInt(1);
         if (type.equals(ResourceType.DEPLOYMENTS) || type.equals(ResourceType.REPLICA_SETS)) {
@@ -89,7 +88,9 @@ final class PodRefusals {
                 && !pods.stream().allMatch(StockTaking::isReady);
     }
 
-    /** Every condition of a Job means that it is suspended, ending or finished. */
+    /**
+ * Returns the number of pods that a Job should run. Any true condition means that it is suspended, terminating or finished, and needs none.
+ */
     private static int wantedByJob(Document job) {
         if (trueConditions(job).findAny().isPresent()) {
             return 0;

@@ -16,21 +16,18 @@ final class PodRequests {
     private PodRequests() {}
 
     /**
-     * Returns a pod's reservation, which {@link CachedFields} has summed into one container. The
-     * pod counts as one of {@code pods}.
-     *
-     * @throws IllegalArgumentException if a request is not a quantity
-     */
+ * Returns a pod's requests, which {@link CachedFields} has summed into one container, plus one unit of the resource {@code pods}.
+ * @throws IllegalArgumentException if a request is not a quantity
+ */
     static ResourceVector of(JsonNode podSpec) {
         return list(podSpec.path("containers").path(0).path("resources").path("requests"))
                 .plus(ONE_POD);
     }
 
     /**
-     * A Kubernetes resource list.
-     *
-     * @throws IllegalArgumentException where an amount is not a quantity, or negative
-     */
+ * Parses a Kubernetes resource list.
+ * @throws IllegalArgumentException if an amount is negative or not a quantity
+ */
     static ResourceVector list(JsonNode amounts) {
         Map<String, String> list = new HashMap<>();
         amounts.properties().forEach(entry -> list.put(entry.getKey(), entry.getValue().asText()));
@@ -45,7 +42,7 @@ final class PodRequests {
                         || amounts.pods() < 0
                         || amounts.extended().values().stream().anyMatch(amount -> amount < 0);
         if (negative) {
-            throw new IllegalArgumentException("a negative amount cannot be: " + amounts.toList());
+            throw new IllegalArgumentException("resource quantities must not be negative: " + amounts.toList());
         }
         return amounts;
     }

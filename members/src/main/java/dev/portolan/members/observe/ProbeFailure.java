@@ -6,9 +6,8 @@ import dev.portolan.model.cluster.MemberException;
 import java.security.cert.CertificateException;
 
 /**
- * The reason why one probe found a member unusable.
- *
- * @param detail the member's own words, or those of the network stack
+ * The reason why a health probe found a member cluster unusable.
+ * @param detail the error message of the API server or the network stack
  */
 record ProbeFailure(Reason reason, String detail) {
     /** The reasons of the condition {@code Ready=False}, each with its remedy. */
@@ -37,7 +36,7 @@ record ProbeFailure(Reason reason, String detail) {
         WrongCluster(
                 Contact.NONE,
                 "correct the endpoint; if the cluster was rebuilt, unjoin it and join it again"),
-        Forbidden(Contact.REFUSING, "grant the missing right, or run `portolan join` again");
+        Forbidden(Contact.REFUSING, "grant the missing permission, or run `portolan join` again");
 
         final Contact contact;
         private final String remedy;
@@ -48,7 +47,9 @@ record ProbeFailure(Reason reason, String detail) {
         }
     }
 
-    /** Classifies an answer other than the expected one. */
+    /**
+ * Classifies an unexpected response.
+ */
     static ProbeFailure of(MemberApi.Answer answer) {
         return of(answer.code(), answer.body().kind().equals("Status"), answer.message());
     }
@@ -84,7 +85,9 @@ record ProbeFailure(Reason reason, String detail) {
         return new ProbeFailure(answered ? Reason.ApiFailing : Reason.Unreachable, detail);
     }
 
-    /** Returns true if only a change of credentials or rights ends the failure. */
+    /**
+ * Returns true if the failure lasts until the credentials, permissions or endpoint are corrected.
+ */
     boolean isAboutAccess() {
         return reason == Reason.CredentialsInvalid
                 || reason == Reason.Forbidden
@@ -92,7 +95,9 @@ record ProbeFailure(Reason reason, String detail) {
                 || reason == Reason.DuplicateCluster;
     }
 
-    /** The condition's message: the detail and the remedy. */
+    /**
+ * Returns the condition's message: the detail and the remedy.
+ */
     String message() {
         return detail + "; " + reason.remedy;
     }

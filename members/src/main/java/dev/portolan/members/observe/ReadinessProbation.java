@@ -30,10 +30,9 @@ final class ReadinessProbation {
     }
 
     /**
-     * Records an outage.
-     *
-     * @param lastSeen the pods before it; if unknown, those of the next observation stand in
-     */
+ * Records an outage.
+ * @param lastSeen the pods before the outage; if unknown, the pods of the next observation are used
+ */
     void outage(Optional<Collection<Document>> lastSeen) {
         lacksBaseline = lastSeen.isEmpty() && (lacksBaseline || !active);
         lastSeen.ifPresent(this::distrust);
@@ -41,7 +40,9 @@ final class ReadinessProbation {
         end = Instant.MAX;
     }
 
-    /** Records an observation. The first one after an outage starts the probation's time. */
+    /**
+ * Records an observation. The first one after an outage starts the probation period.
+ */
     void observed(Collection<Document> pods, Instant now) {
         if (lacksBaseline) {
             distrust(pods);
@@ -61,7 +62,9 @@ final class ReadinessProbation {
         return active && !now.isBefore(end);
     }
 
-    /** The most of a workload's pods that may count as ready; unlimited outside probation. */
+    /**
+ * Returns the maximum number of a workload's pods that may count as ready; unlimited outside probation.
+ */
     int readyLimit(List<Document> pods) {
         if (!active) {
             return Integer.MAX_VALUE;

@@ -25,7 +25,9 @@ public final class RefusalEvents {
         this.events = events;
     }
 
-    /** Announces the refusals that the member's previous view did not have. */
+    /**
+ * Reports the refusals that are new since the previous call.
+ */
     public void record(MemberView view, Intents intents) {
         Set<ResourceKey> refused = new HashSet<>();
         view.workloads()

@@ -131,7 +131,9 @@ final class ResourceWatch {
         return store.hasOverflowed();
     }
 
-    /** A live view of the cache. */
+    /**
+ * Returns a live view of the cache.
+ */
     Map<ResourceKey, Document> objects() {
         return store.objects();
     }
@@ -141,7 +143,9 @@ final class ResourceWatch {
         return informer.hasSynced() && !hasOverflowed();
     }
 
-    /** The member's refusal of the first list, until a retry succeeds. */
+    /**
+ * Returns the API error of the initial list until a retry succeeds, or the failure for an exceeded budget.
+ */
     Optional<ProbeFailure> refusal() {
         if (hasOverflowed()) {
             return Optional.of(
@@ -159,7 +163,9 @@ final class ResourceWatch {
         return failedOnce || hasOverflowed();
     }
 
-    /** Returns true if the member's last refusal was HTTP 403 or 404. */
+    /**
+ * Returns true if the last API error was HTTP 403 or 404.
+ */
     boolean isDenied() {
         return denied;
     }

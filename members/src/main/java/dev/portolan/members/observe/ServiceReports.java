@@ -26,21 +26,22 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The services of a member that the federation speaks of: exported, carried or imported there.
- * Pure.
+ * Builds a {@link MemberService} for each service that is exported from, propagated to or imported into a member cluster. Pure.
  */
 final class ServiceReports {
     /** The default of {@code sessionAffinityConfig} in Kubernetes. */
     private static final int USUAL_AFFINITY_SECONDS = 10_800;
 
-    /** Merging and matching ports takes quadratic time. Kubernetes allows 20,000. */
+    /**
+ * The maximum number of reported ports, because merging and matching them takes quadratic time. Kubernetes allows 20,000.
+ */
     static final int MAX_PORTS = 256;
 
     private ServiceReports() {}
 
     /**
-     * @param exports the federation's exports
-     */
+ * @param exports the federation-wide exports
+ */
     static Map<ServiceRef, MemberService> of(
             ClusterName member,
             MemberSnapshot snapshot,
@@ -151,7 +152,7 @@ final class ServiceReports {
     static List<ServicePort> ports(Document service) {
         List<ServicePort> ports =
                 service.items("spec", "ports").stream().map(ServiceReports::port).toList();
-        // By name, so that the same ports remain of the EndpointSlices.
+        // Truncate in name order, so that the same ports remain as for the EndpointSlices.
         return ports.size() <= MAX_PORTS
                 ? ports
                 : ports.stream()
@@ -168,7 +169,9 @@ final class ServiceReports {
                 port.path("appProtocol").asText(""));
     }
 
-    /** An ExternalName is another's name, and is not reached through this member. */
+    /**
+ * Returns the Service's load balancer IPs, or else the member's gateway. An ExternalName Service is only a DNS alias and has neither.
+ */
     private static List<String> gatewayAddresses(Document service, Optional<Gateway> gateway) {
         if (service.text("spec", "type").equals("ExternalName")) {
             return List.of();

@@ -21,22 +21,23 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Takes stock of a member from its objects. Pure. What cannot be true is quarantined, never
- * trusted.
+ * Computes a member cluster's {@link Inventory} from its nodes, pods and storage classes. An impossible value, such as a negative quantity, quarantines the whole result. Pure.
  */
 final class StockTaking {
     static final ResourceType STORAGE_CAPACITIES =
             new ResourceType("storage.k8s.io", "csistoragecapacities");
     private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 
-    /** What a class offers whose driver does not publish capacity: as much as is asked for. */
+    /**
+ * The capacity assumed for a storage class whose CSI driver publishes none.
+ */
     private static final Bytes UNLIMITED = new Bytes(Long.MAX_VALUE);
 
     private StockTaking() {}
 
     /**
-     * @param placed whether pods of this workload belong to a placement of ours
-     */
+ * @param placed tests whether a workload belongs to a Placement of this federation; the pods of other workloads are foreign load
+ */
     static Inventory.Verdict of(
             MemberSnapshot snapshot,
             String version,
@@ -72,9 +73,8 @@ final class StockTaking {
     }
 
     /**
-     * A pod with {@code nodeName} bypasses the scheduler, so it can name nodes and resources that
-     * do not exist.
-     */
+ * Returns the requests that count against the pod's node. A pod with {@code nodeName} bypasses the scheduler, so it can name nodes and resources that do not exist.
+ */
     private static ResourceVector heldOnNode(PodIndex.RunningPod pod, MemberSnapshot snapshot) {
         Optional<Document> node = snapshot.find(ResourceKey.of(ResourceType.NODES, pod.node()));
         if (node.isEmpty()) {
@@ -102,7 +102,9 @@ final class StockTaking {
         }
     }
 
-    /** Returns one shape for each node that takes pods. */
+    /**
+ * Returns one shape for each schedulable node.
+ */
     private static List<NodeShape> schedulable(
             List<NodePools.Group> pools, Map<String, ResourceVector> used) {
         List<NodeShape> nodes = new ArrayList<>();

@@ -13,15 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A carried object as its member has it.
- *
- * @param applied the template's revision that it was made from
- * @param content the digest of what it was made from
- * @param settled whether the member's controllers have seen the newest spec
- * @param replicas, ready, updated, available pods, as its kind counts them; 0 where it has none
- * @param observed what its pods use
- * @param running how many pods it has on nodes
- * @param waiting pods that no node takes; empty where there are none
+ * The observed state of a propagated object in one member cluster. Pod counts come from the kind's own fields, and are 0 for kinds without pods.
+ * @param applied the template revision from which the object was rendered
+ * @param content the digest of the applied manifest
+ * @param settled whether the member's controller has observed the latest generation
+ * @param wanted the desired number of pods, such as {@code spec.replicas}
+ * @param observed the total resource requests of its scheduled pods
+ * @param running the number of its pods that are bound to nodes
+ * @param waiting the unschedulable pods, if any
  * @param refused present while the member refuses to create pods
  * @param confirmedReady the ready pods that a move may rely on; see {@link ReadinessProbation}
  */
@@ -40,20 +39,18 @@ public record WorkloadReport(
         Optional<Refused> refused,
         int confirmedReady) {
     /**
-     * A refusal to create pods.
-     *
-     * @param accepted the number of pods that exist
-     * @param movable whether another member could run the missing pods
-     * @param message the member's own words
-     */
+ * A refusal to create pods, for example by a quota.
+ * @param accepted the number of pods that exist
+ * @param movable whether another member could run the missing pods
+ * @param message the member's error message
+ */
     public record Refused(int accepted, boolean movable, String message) {}
 
     /**
-     * Pods that no node takes.
-     *
-     * @param since when the first of them was refused
-     * @param why it was, in the words of the member's scheduler
-     */
+ * The pods of a workload that fit on no node.
+ * @param since the time when the first of them became unschedulable
+ * @param why the message of the member's scheduler for that pod
+ */
     public record Waiting(int pods, Instant since, String why) {
         Waiting and(Waiting other) {
             boolean isFirst = !other.since.isBefore(since);
@@ -62,7 +59,9 @@ public record WorkloadReport(
         }
     }
 
-    /** Pods whose workload is gone already, or not yet seen. */
+    /**
+ * Returns a report for pods whose workload is already deleted or not yet in the cache.
+ */
     static WorkloadReport ofPods(ResourceVector observed, int running) {
         return new WorkloadReport(
                 Optional.empty(),
@@ -107,7 +106,9 @@ public record WorkloadReport(
                 counts.ready());
     }
 
-    /** Adds the findings from the workload's pods and events. */
+    /**
+ * Returns a copy with the refusal set and {@code confirmedReady} capped at the limit.
+ */
     WorkloadReport with(Optional<Refused> refusal, int confirmed) {
         return new WorkloadReport(
                 applied,
@@ -170,7 +171,9 @@ public record WorkloadReport(
         return Math.max(0, live.at("status", field).asInt());
     }
 
-    /** The input to the rule for moves. Ready pods above the wanted number are about to end. */
+    /**
+ * Returns the counts that pace a move. Ready pods above the desired number are about to terminate and do not count.
+ */
     Copy copy() {
         return new Copy(wanted, Math.min(wanted, confirmedReady));
     }

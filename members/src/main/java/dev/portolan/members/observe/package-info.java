@@ -1,6 +1,5 @@
 /**
- * Observing members: what each reports, whether it is trusted, and what of it is written to the
- * federation's history. Time series never are: only changes of a class or past a threshold.
+ * Observation of member clusters: health probes, informer caches, and the validated inventory, workload and service state derived from them. Heartbeats and latency jitter are filtered out, so that only significant changes reach the replicated log.
  */
 @NullMarked
 package dev.portolan.members.observe;

@@ -18,8 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves {@link PullProtocol} on a control node. Any node registers agents; only the leader accepts
- * tunnels. Strangers can reach it, so requests are bounded in size, time and number.
+ * The HTTP handler for {@link PullProtocol} on a control node. Any node registers agents; only the leader accepts tunnels. Unauthenticated clients can reach it, so requests are bounded in size, time and number.
  */
 public final class AgentEndpoint {
     private static final Pattern PATH =
@@ -38,22 +37,23 @@ public final class AgentEndpoint {
     private final Supplier<Optional<AgentTunnels>> tunnels;
     private final Semaphore strangers = new Semaphore(MAX_REGISTRATIONS);
 
-    /** Separate, so that strangers cannot keep registered agents from renewing. */
+    /**
+ * A separate limit, so that unauthenticated clients cannot block the renewals of registered agents.
+ */
     private final Semaphore agents = new Semaphore(MAX_REGISTRATIONS);
 
     /**
-     * @param tunnels this node's tunnels; empty while it does not lead
-     */
+ * @param tunnels supplies this node's tunnels; empty unless it is the leader
+ */
     public AgentEndpoint(AgentRegistry registry, Supplier<Optional<AgentTunnels>> tunnels) {
         this.registry = registry;
         this.tunnels = tunnels;
     }
 
     /**
-     * Handles a request on its event loop.
-     *
-     * @param client the verified certificate chain of the client; empty if it showed none
-     */
+ * Handles a request on its event loop.
+ * @param client the client's verified certificate chain; empty if it presented none
+ */
     public void handle(HttpServerRequest request, List<X509Certificate> client) {
         Matcher path = PATH.matcher(String.valueOf(request.path()));
         if (!path.matches()) {
@@ -82,7 +82,7 @@ public final class AgentEndpoint {
         } else if (!registry.isAgent(member, clientKey)) {
             reply(request, 403, RegistrationRule.UNKNOWN);
         } else if (!request.canUpgradeToWebSocket()) {
-            reply(request, 400, "a tunnel is a WebSocket");
+            reply(request, 400, "a tunnel request must be a WebSocket upgrade");
         } else {
             BooleanSupplier valid =
                     () -> tunnels.get().isPresent() && registry.isAgent(member, clientKey);
@@ -124,7 +124,9 @@ public final class AgentEndpoint {
         }
     }
 
-    /** Closing lets a load balancer pick another node for the next attempt. */
+    /**
+ * Responds and closes the connection, so that a load balancer can pick another node for the next attempt.
+ */
     private static void reply(HttpServerRequest request, int status, String text) {
         request.response()
                 .setStatusCode(status)

@@ -40,7 +40,7 @@ record AgentIdentity(String publicKey, String privateKey, String certificate, St
                     "",
                     token.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JDK has no elliptic curves", e);
+            throw new IllegalStateException("this JDK cannot generate EC keys", e);
         }
     }
 

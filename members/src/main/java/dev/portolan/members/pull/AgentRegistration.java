@@ -25,8 +25,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The agent's side of registration. Each one delivers a fresh member token and returns a fresh
- * certificate, so repeating it renews both credentials. Used by one thread.
+ * The agent's client for registering with the control cluster in pull mode. Each registration sends a new ServiceAccount token and receives a new client certificate, so repeating it renews both. Not thread-safe.
  */
 final class AgentRegistration {
     private static final Duration TOKEN_LIFETIME = Duration.ofDays(1);
@@ -46,11 +45,10 @@ final class AgentRegistration {
     }
 
     /**
-     * Registers with an unused join token if there is one, and else with the certificate.
-     *
-     * @throws IOException if the control node refuses or does not answer
-     * @throws MemberException if the member's own API server does
-     */
+ * Registers with an unused join token if there is one, or else with the saved certificate.
+ * @throws IOException if the request to the control node fails
+ * @throws MemberException if a request to the member's API server fails
+ */
     Registered register(URI node, Instant now) throws IOException, InterruptedException {
         Optional<AgentIdentity> saved =
                 readSecret(AgentIdentity.SECRET).flatMap(AgentIdentity::read);

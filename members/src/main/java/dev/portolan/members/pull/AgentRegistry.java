@@ -24,14 +24,18 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Registers agents in their members' Secrets, and recognises them later. Thread-safe. */
+/**
+ * The control cluster's registry of pull-mode agents. It stores each agent's public key in the member's credentials Secret, and authenticates later requests against that key. Thread-safe.
+ */
 public final class AgentRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(AgentRegistry.class);
 
     /** The port to the control cluster's certificate authority. */
     @FunctionalInterface
     public interface Signer {
-        /** Returns a client certificate, PEM, that opens nothing but the paths of pull mode. */
+        /**
+ * Returns a PEM client certificate that is accepted only on the pull-mode paths.
+ */
         String sign(ClusterName member, PublicKey key);
     }
 
@@ -48,7 +52,9 @@ public final class AgentRegistry {
         this.clock = clock;
     }
 
-    /** Reads only this node's copy of the state, so it does not block. */
+    /**
+ * Returns true if the key is that of the member's registered agent. Reads only the local store, so it does not block.
+ */
     boolean isAgent(ClusterName member, Optional<String> clientKey) {
         return secret(member)
                 .filter(secret ->

@@ -33,7 +33,9 @@ import java.util.function.BooleanSupplier;
 public final class AgentTunnels {
     private static final Logger LOG = LoggerFactory.getLogger(AgentTunnels.class);
 
-    /** An agent keeps one; the rest leaves room for a rolling update and for dead connections. */
+    /**
+ * An agent keeps one idle tunnel; the rest allows for a rolling update and for dead connections.
+ */
     private static final int MAX_IDLE_PER_MEMBER = 4;
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);

@@ -37,13 +37,15 @@ public record JoinToken(String value) {
     }
 
     /**
-     * The values for the member's Secret in the control cluster. They replace any earlier token.
-     */
+ * Returns the data for the member's credentials Secret in the control cluster. It replaces any earlier join token.
+ */
     public Map<String, String> controlValues(Instant expiry) {
         return Map.of(DIGEST_KEY, digest(), EXPIRY_KEY, expiry.toString(), USED_BY_KEY, "");
     }
 
-    /** The Secret to apply in the member. */
+    /**
+ * Returns the Secret to apply in the member.
+ */
     public Document memberSecret() {
         return SecretKeys.create(SECRET, Map.of(VALUE_KEY, value));
     }

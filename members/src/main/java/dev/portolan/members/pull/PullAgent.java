@@ -98,7 +98,7 @@ public final class PullAgent {
             if (status == 403 || e.getCause() instanceof SSLException) {
                 registered = null; // revoked or expired: look for a new join token
             }
-            if (status != 503) { // a follower's normal answer
+            if (status != 503) { // 503 is the normal response of a follower
                 renewBy(clock.instant().plus(RENEWAL_AFTER_OUTAGE));
                 failures.failed(new IOException(node + ": " + e.getMessage(), e));
             }

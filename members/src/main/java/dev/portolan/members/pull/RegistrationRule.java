@@ -14,7 +14,9 @@ import java.util.TreeMap;
  * one agent, so deleting the Secret or registering another key revokes a certificate. Pure.
  */
 final class RegistrationRule {
-    /** The answer to every stranger, which does not tell whether the member exists. */
+    /**
+ * The message for every unauthenticated client. It does not reveal whether the member exists.
+ */
     static final String UNKNOWN = "the join token or certificate is not valid for this member";
 
     private static final String AGENT_KEY = "agent.pub";
@@ -63,7 +65,8 @@ final class RegistrationRule {
         }
         String usedBy = secret.value(JoinToken.USED_BY_KEY).orElse("");
         if (!usedBy.isEmpty()) {
-            // A retry after a lost answer changes nothing, and its certificate needs the same key.
+            // Accept a retry after a lost response. It changes nothing, and its certificate is
+            // useless without the same private key.
             return usedBy.equals(request.publicKey())
                     ? new Accepted(secret.secret())
                     : new Denied("the join token has been used by another agent");

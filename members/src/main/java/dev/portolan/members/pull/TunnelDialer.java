@@ -24,7 +24,9 @@ final class TunnelDialer {
     private static final Logger LOG = LoggerFactory.getLogger(TunnelDialer.class);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Pings keep NAT mappings alive, and their missing answers reveal a dead control node. */
+    /**
+ * Pings keep NAT mappings alive, and missing pongs reveal a dead control node.
+ */
     private static final Duration PING_INTERVAL = Duration.ofSeconds(3);
 
     private static final int SILENCE_SECONDS = 10;

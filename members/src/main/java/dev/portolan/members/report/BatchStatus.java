@@ -20,8 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The status of Jobs and CronJobs. A Job's result is final: it outlives copies, members and
- * policies. Pure.
+ * Aggregates the status of a Job or CronJob from its copies in member clusters. A Job's result is final, even if its copies, members or policy are removed. Pure.
  */
 final class BatchStatus {
     private BatchStatus() {}
@@ -36,7 +35,8 @@ final class BatchStatus {
         putSuspended(input, status, copies.values());
         Map<String, JobOutcome> results = new TreeMap<>(JobOutcome.byMember(input.template()));
         Set<ClusterName> members = input.intent().shares().keySet();
-        // A former member's failure counts only in place of a successor that has not started.
+        // A failure on a member that the Job has left counts only if its replacement has not
+        // started.
         boolean superseded =
                 members.stream()
                         .noneMatch(member ->
@@ -77,7 +77,7 @@ final class BatchStatus {
         StatusFields.times(status, copies, "startTime")
                 .min(Comparator.naturalOrder())
                 .ifPresent(time -> status.put("startTime", time));
-        // Every copy runs all indexes, so the slowest copy stands for the Job.
+        // Every copy runs all indexes, so report those of the slowest copy.
         copies.stream()
                 .min(Comparator.comparingInt(copy -> copy.at("status", "succeeded").asInt()))
                 .ifPresent(slowest -> {
@@ -109,9 +109,8 @@ final class BatchStatus {
     }
 
     /**
-     * A Job needs one result for each share. A result from a former member counts if its successor
-     * has not started.
-     */
+ * Returns true if there is one result per assigned member. A result from a former member counts if its replacement has not started.
+ */
     private static boolean isFinished(
             StatusInput input, Set<ClusterName> started, Set<String> finished) {
         Set<ClusterName> members = input.intent().shares().keySet();

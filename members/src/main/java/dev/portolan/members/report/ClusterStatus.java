@@ -107,7 +107,9 @@ final class ClusterStatus {
                 : before.volumeClaims();
     }
 
-    /** The last report of a stopped agent must not keep traffic from a peer for ever. */
+    /**
+ * Returns the peers that the member cannot reach. The list is cleared when the agent stops, so that its last report does not divert traffic forever.
+ */
     private static List<ClusterName> unreachable(MemberCluster.Status before, MemberView view) {
         if (view.isReady() && !view.health().agent().isReady()) {
             return List.of();

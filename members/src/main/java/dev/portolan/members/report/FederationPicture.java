@@ -34,13 +34,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The federation's objects that the members' loops work from, read from this node's own copy at
- * about one revision. Immutable.
- *
+ * The parsed control cluster objects that the member loops work from. They are read from the local store, not atomically across types. Immutable.
  * @param statusTemplates all objects of the types whose status is aggregated, placed or not
- * @param exports the federation's exports, each with its answer annotation or an empty string
+ * @param exports the settings of each federation-wide ServiceExport
+ * @param serviceObjects the stored MemberServices
  * @param externalNames the services that are of type ExternalName in a member
- * @param exported what there is to import
+ * @param exported the services available for import
  */
 public record FederationPicture(
         Map<ClusterName, Member> members,
@@ -55,15 +54,20 @@ public record FederationPicture(
         List<Exported> exported) {
     private static final Logger LOG = LoggerFactory.getLogger(FederationPicture.class);
 
-    /** The memory for the copies of one namespace, and as much again for its imports. */
+    /**
+ * The memory budget for the propagated copies of one namespace. Its imports have a separate budget of the same size.
+ */
     public static final long MEMORY_PER_NAMESPACE_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-    /** A member that parses. */
+    /**
+ * A MemberCluster in stored and parsed form.
+ */
     public record Member(StoredObject object, MemberCluster cluster) {}
 
     /**
-     * @param workload the key of the placed object
-     */
+ * A Placement in stored and parsed form.
+ * @param workload the key of the placed object
+ */
     public record Placed(StoredObject object, Placement placement, ResourceKey workload) {}
 
     public static FederationPicture read(ResourceStore store) {
@@ -141,9 +145,8 @@ public record FederationPicture(
     }
 
     /**
-     * One value, or none where the object does not have the shape of its kind: admission has let it
-     * pass, we cannot.
-     */
+ * Returns the parsed object as a singleton list. An object that passed admission but cannot be parsed is logged, and the list is empty.
+ */
     private static <T> List<T> parsed(StoredObject object, Function<Document, T> reader) {
         try {
             return List.of(reader.apply(object.content()));

@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** ServiceImports and the conditions of ServiceExports that have to change. Pure. */
+/**
+ * Computes the writes that update the control cluster's ServiceImports and the conditions of its ServiceExports. Pure.
+ */
 final class ImportObjects {
     static final String API_VERSION = "multicluster.x-k8s.io/v1alpha1";
 

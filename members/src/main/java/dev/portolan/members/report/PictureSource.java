@@ -4,7 +4,9 @@ import dev.portolan.model.resource.ResourceStore;
 
 import org.jspecify.annotations.Nullable;
 
-/** One picture for all loops until something in it has changed. Safe for use by many threads. */
+/**
+ * A lazily loaded {@link FederationPicture} that all member loops share until the store changes. Thread-safe.
+ */
 public final class PictureSource {
     private final ResourceStore store;
     private @Nullable FederationPicture current;
@@ -13,7 +15,9 @@ public final class PictureSource {
         this.store = store;
     }
 
-    /** The picture is no longer true. */
+    /**
+ * Discards the snapshot, so that the next {@link #get} reads the store again.
+ */
     public synchronized void invalidate() {
         current = null;
     }

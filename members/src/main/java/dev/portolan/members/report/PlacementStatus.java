@@ -28,18 +28,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The members' part of {@code Placement.status}: {@code clusters}, {@code Applied} and {@code
- * Healthy}. Pure.
+ * Builds the part of {@code Placement.status} that comes from member clusters: {@code clusters} and the conditions {@code Applied} and {@code Healthy}. Pure.
  */
 final class PlacementStatus {
     private PlacementStatus() {}
 
     /**
-     * The placement with its new status; empty where nothing changes.
-     *
-     * @param workload the key of the placed object
-     * @param upToDate whether a member has exactly what it should have of the placed object
-     */
+ * Returns the Placement with its new status, or empty if the status is unchanged.
+ * @param workload the key of the placed object
+ * @param upToDate for each member, whether it has the current manifest of the placed object
+ */
     static Optional<Document> next(
             Document stored,
             Placement placement,
@@ -111,7 +109,9 @@ final class PlacementStatus {
         return clusters;
     }
 
-    /** Before this node has seen the member, what its predecessor wrote stands. */
+    /**
+ * Keeps the status that the previous leader wrote, until this leader has observed the member.
+ */
     private static Placement.ClusterStatus unseen(
             ClusterName name, Placement.@Nullable ClusterStatus before) {
         return before != null
@@ -121,7 +121,7 @@ final class PlacementStatus {
                         Optional.empty(),
                         0,
                         ResourceVector.ZERO,
-                        "the member has not answered yet");
+                        "the member has not been observed yet");
     }
 
     private static Placement.ClusterStatus seen(
@@ -184,7 +184,7 @@ final class PlacementStatus {
             Instant now) {
         if (placement.spec().clusters().isEmpty()) {
             return Condition.of(
-                    Placement.APPLIED, false, "Unplaced", "no cluster was found for it", now);
+                    Placement.APPLIED, false, "Unplaced", "the object is not placed on any cluster", now);
         }
         List<String> missing = new ArrayList<>();
         for (ClusterReplicas share : placement.spec().clusters()) {
@@ -212,11 +212,13 @@ final class PlacementStatus {
                         Placement.APPLIED,
                         false,
                         "NotApplied",
-                        "not yet at: " + String.join(", ", missing),
+                        "not yet applied to: " + String.join(", ", missing),
                         now);
     }
 
-    /** The sum of the shares, or of the autoscalers' counts, plus the replicas without a place. */
+    /**
+ * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced replicas.
+ */
     private static int wanted(
             Placement placement,
             ResourceKey workload,
@@ -239,7 +241,7 @@ final class PlacementStatus {
             int wanted, ResourceKey workload, List<Placement.ClusterStatus> clusters, Instant now) {
         if (!Intent.isWorkload(workload.type())) {
             return Condition.of(
-                    Placement.HEALTHY, true, "NoPods", "it runs no pods of its own", now);
+                    Placement.HEALTHY, true, "NoPods", "the object runs no pods", now);
         }
         int ready = clusters.stream().mapToInt(Placement.ClusterStatus::ready).sum();
         String message = ready + " of " + wanted + " replicas are ready";

@@ -6,7 +6,9 @@ import dev.portolan.model.placement.PodRefusal;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Decides {@code Placement.status.clusters[].refusal} for one member. Pure. */
+/**
+ * Computes {@code Placement.status.clusters[].refusal}, which tells the scheduler that a member cluster refuses to create a workload's pods. Pure.
+ */
 final class RefusalStatus {
     private RefusalStatus() {}
 

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Everything that the members' views change in the federation's objects. No I/O; for one thread.
+ * Plans the store writes that bring the control cluster's status objects in line with the observed state of the member clusters. No I/O; not thread-safe.
  */
 final class ReportPlanner {
     private static final long SERVICE_BYTES_PER_NAMESPACE = Runtime.getRuntime().maxMemory() / 32;
@@ -41,7 +41,9 @@ final class ReportPlanner {
         this.options = options;
     }
 
-    /** Transactions in the order in which they are to be written: each all or nothing. */
+    /**
+ * Returns atomic transactions in the order in which they must be written.
+ */
     List<List<Write>> plan(
             FederationPicture picture, Map<ClusterName, MemberView> views, Instant now) {
         bodies.startPass();
@@ -56,9 +58,9 @@ final class ReportPlanner {
                         options,
                         now);
         var placedTypes = AppliedTypes.placed(picture.intents());
-        // Members before placements: what a pod uses is taken off its node's free room before it is
-        // taken off what is
-        // reserved, so that nobody sees the room twice.
+        // Write MemberClusters before Placements: a pod's requests must leave its node's free
+        // capacity before its reservation is released, or the scheduler could assign that capacity
+        // twice.
         picture.members()
                 .forEach((name, member) -> {
                     MemberView view = views.get(name);
@@ -115,7 +117,9 @@ final class ReportPlanner {
         return writes;
     }
 
-    /** From what is stored alone: a member that is silent, or not yet seen, takes nothing away. */
+    /**
+ * Plans ServiceImports from stored objects only, so that an unreachable or not yet observed member does not remove any.
+ */
     private List<Write> imports(FederationPicture picture, Instant now) {
         return ImportObjects.writes(
                 picture.exportObjects(),

@@ -28,14 +28,14 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 
 /**
- * The only writer of what members report: looks at the board and the store whenever one of them
- * changes, and writes the difference, every write on the condition that its object is as it was
- * seen. What meets a conflict is planned again.
+ * The leader's loop that writes the observed state of member clusters to the store, and the only writer of that state. It runs whenever the {@link FleetBoard} or the store changes. Every write has a revision precondition; after a conflict, the loop plans again.
  */
 public final class Reporter {
     private static final Logger LOG = LoggerFactory.getLogger(Reporter.class);
 
-    /** Changes that come together are written together. */
+    /**
+ * The minimum delay before a pass, so that one pass handles a burst of changes.
+ */
     private static final Duration GATHER = Duration.ofMillis(20);
 
     /** Transactions that share one log entry, and so one fsync and one round of replication. */
@@ -82,7 +82,9 @@ public final class Reporter {
         board.onChange((_, _) -> signal.raise());
     }
 
-    /** The store has changed. */
+    /**
+ * Requests a pass after a change in the store.
+ */
     public void raise() {
         signal.raise();
     }
@@ -104,7 +106,9 @@ public final class Reporter {
         }
     }
 
-    /** Whether the store took what it was given, conflicts aside. */
+    /**
+ * Runs one pass. Returns false after an error; a conflict is not an error and only requests another pass.
+ */
     private boolean pass() {
         try {
             FederationPicture picture = pictures.get();
@@ -144,11 +148,9 @@ public final class Reporter {
     }
 
     /**
-     * Writes in order and in batches. A conflict on a MemberCluster ends the pass: if placements
-     * were written after it, the capacity that their pods use would still look free.
-     *
-     * @return whether all of it is written
-     */
+ * Writes in order and in batches. A conflict on a MemberCluster ends the pass: if Placements were written after it, the capacity that their pods use would still look free.
+ * @return true if no transaction had a conflict
+ */
     static boolean writeAll(
             List<List<Write>> transactions,
             Function<List<Write>, WriteOutcome> store,
@@ -181,7 +183,9 @@ public final class Reporter {
         return all;
     }
 
-    /** Returns false if nothing was written, so that the transactions must go one by one. */
+    /**
+ * Writes a batch as one transaction. Returns false if nothing was written; the caller then writes each transaction separately.
+ */
     private static boolean writeTogether(
             List<List<Write>> batch, Function<List<Write>, WriteOutcome> store) {
         List<Write> writes = batch.stream().flatMap(List::stream).toList();

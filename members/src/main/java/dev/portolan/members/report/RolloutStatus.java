@@ -16,11 +16,9 @@ import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /**
- * The status of the kinds in the {@code apps} group. Pure.
- *
- * <p>{@code kubectl rollout status} compares the counts with {@code spec.replicas}, which one
- * member alone can satisfy if replicas are duplicated. Where the counts could mislead it, {@code
- * observedGeneration} is held back until the rollout is complete.
+ * Aggregates the status of Deployments, StatefulSets, ReplicaSets and DaemonSets across member clusters. Pure.
+ * 
+ * <p>{@code kubectl rollout status} compares the counts with {@code spec.replicas}, which one member alone can satisfy if replicas are duplicated. If the counts could mislead it, {@code observedGeneration} is held back until the rollout is complete.
  */
 final class RolloutStatus {
     private static final String DEADLINE_EXCEEDED = "ProgressDeadlineExceeded";
@@ -56,10 +54,7 @@ final class RolloutStatus {
                         available >= expected
                                 ? "MinimumReplicasAvailable"
                                 : "MinimumReplicasUnavailable",
-                        available
-                                + " of "
-                                + expected
-                                + " replicas are available over the federation",
+                        available + " of " + expected + " replicas are available across the federation",
                         input.now()));
         putCondition(
                 status,
@@ -70,7 +65,7 @@ final class RolloutStatus {
                                 complete ? "NewReplicaSetAvailable" : "ReplicaSetUpdated",
                                 complete
                                         ? "every member runs the newest template"
-                                        : "members are still rolling it out",
+                                        : "the rollout is still in progress in some members",
                                 input.now())));
     }
 
@@ -89,8 +84,8 @@ final class RolloutStatus {
                                 || rollout.reports.stream()
                                         .allMatch(report ->
                                                 report.updated() >= report.wanted() - partition));
-        // Revision hashes differ between members, so they cannot tell kubectl of an update in
-        // progress.
+        // Revision hashes differ between members, so only observedGeneration can show kubectl that
+        // an update is in progress.
         if (complete) {
             rollout.observe(status);
         }
@@ -141,7 +136,9 @@ final class RolloutStatus {
                         .allMatch(member -> input.answering(member).isPresent());
     }
 
-    /** The sum of the shares, or of the autoscalers' counts, plus the replicas without a place. */
+    /**
+ * Returns the sum of the assigned or autoscaled replicas of all members, plus the unplaced replicas.
+ */
     private int expected() {
         ResourceKey key = input.intent().key();
         int unplaced = input.template().at("spec", "replicas").asInt(1);

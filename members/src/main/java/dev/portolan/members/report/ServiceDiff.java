@@ -23,9 +23,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The MemberService objects that have to change. Pure. A member that does not answer keeps its
- * objects as they are: whether it is Ready says the rest, and a name is never emptied because of
- * who reports it.
+ * Computes the writes that update the stored MemberServices from the members' views. Pure.
+ * 
+ * <p>An unreachable member keeps its MemberServices. Its conditions show the outage, and a reporting failure must never leave a DNS name without addresses.
  */
 final class ServiceDiff {
     static final String API_VERSION = "portolan.dev/v1alpha1";
@@ -33,8 +33,8 @@ final class ServiceDiff {
     private ServiceDiff() {}
 
     /**
-     * @param members every member that there is; objects of others go
-     */
+ * @param members all current members; the MemberServices of other clusters are deleted
+ */
     static List<Write> writes(
             List<StoredObject> stored,
             Map<ClusterName, MemberView> views,
@@ -61,7 +61,8 @@ final class ServiceDiff {
             try {
                 service = MemberService.read(object.content());
             } catch (DocumentException | IllegalArgumentException e) {
-                // FederationPicture has logged it. The member's report replaces it.
+                // FederationSnapshot has logged the parse error. Replace the object with the
+                // member's report.
                 MemberService reported = wanted.remove(object.key());
                 if (reported != null) {
                     writes.add(
@@ -107,7 +108,9 @@ final class ServiceDiff {
 
     private record Known(StoredObject object, MemberService service) {}
 
-    /** With when it began to have ready endpoints, as long as it has some. */
+    /**
+ * Sets {@code servingSince} to the time when the service began to have ready endpoints, or clears it if there are none.
+ */
     private static MemberService sinceWhen(
             Optional<MemberService> before, MemberService reported, Instant now) {
         boolean served = before.filter(one -> one.spec().readyEndpoints() > 0).isPresent();
@@ -123,7 +126,9 @@ final class ServiceDiff {
                 .edit(root -> root.set("spec", Json.tree(service.spec())));
     }
 
-    /** A new object of the system's own, with what the API would have given it. */
+    /**
+ * Returns a new system-generated object, with the metadata that the API server would have assigned.
+ */
     static Document systemObject(String apiVersion, String kind, ResourceKey key, Instant now) {
         var root = Json.mapper().createObjectNode().put("apiVersion", apiVersion).put("kind", kind);
         var metadata = root.withObject("/metadata").put("name", key.name());

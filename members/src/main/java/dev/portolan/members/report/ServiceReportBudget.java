@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Bounds the stored MemberServices of each namespace, which multiply Services by pods and by
- * members. Sizes are estimated without building the JSON, which alone could exhaust the heap. For
- * one pass on one thread.
+ * Limits the size of each namespace's stored MemberServices, which grows with Services times pods times members. Sizes are estimated without building the JSON, which alone could exhaust the heap. Used for one pass; not thread-safe.
  */
 final class ServiceReportBudget {
     private static final int BYTES_PER_REPORT = 512;

@@ -17,15 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides each member's {@code Serving} condition, which tells a dead member from one that only the
- * control cluster cannot use. Pure; one instance describes the fleet at one moment.
- *
- * <p>True keeps workloads and traffic on the member. Unknown keeps its workloads. False starts the
- * failover, and only a Ready member turns True again: its endpoints are stale, and a flapping
- * member must not restart the tolerations each time it answers.
+ * Computes each member's {@code Serving} condition, which distinguishes a dead member from one that only the control cluster cannot use. Pure; an instance describes all members at one moment.
+ * 
+ * <p>True keeps workloads and traffic on the member. Unknown keeps its workloads. False starts the failover, and lasts until the member is Ready again: its endpoints are stale, and a flapping member must not restart the toleration periods each time it responds.
  */
 final class ServingRule {
-    /** Members lost within this many timeouts of each other count as lost at once. */
+    /**
+ * Members lost within this many heartbeat timeouts of each other count as one outage.
+ */
     private static final int AT_ONCE_TIMEOUTS = 4;
 
     private final Collection<MemberCluster> members;
@@ -34,8 +33,8 @@ final class ServingRule {
     private final Instant now;
 
     /**
-     * @param members as stored; their status stands in for views that a new leader still lacks
-     */
+ * @param members the stored MemberClusters; their status is used until a new leader has its own views
+ */
     ServingRule(
             Collection<MemberCluster> members,
             Map<ClusterName, MemberView> views,
@@ -104,7 +103,9 @@ final class ServingRule {
                 && report.latency().stream().anyMatch(sample -> sample.to().equals(target));
     }
 
-    /** Members lost long before this one do not count, or they would suspend failover for good. */
+    /**
+ * Returns Unknown if a majority of the members, and at least two, appear lost together. Members lost much earlier do not count, or they would suspend failover forever.
+ */
     private Optional<Condition> massOutage(MemberCluster member) {
         Instant earliest = member.notReadySince().orElse(now).minus(atOnce);
         List<MemberCluster> counted =

@@ -15,10 +15,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The inputs from which a template's status is aggregated.
- *
- * @param intent the template and its shares, which are empty if no policy selects it
- * @param everywhere whether every member with a share has the newest template
+ * The inputs for aggregating a template's status from its copies in member clusters.
+ * @param intent the template and its assigned members; there are none if no policy selects it
+ * @param everywhere whether every assigned member has the current manifest
  */
 record StatusInput(
         Intent intent, Map<ClusterName, MemberView> views, boolean everywhere, Instant now) {
@@ -30,7 +29,9 @@ record StatusInput(
         return intent.template().content();
     }
 
-    /** Returns the view of a member that is Ready and whose objects of this type are listed. */
+    /**
+ * Returns the member's view if the member is Ready and its informer cache for the template's type has synced.
+ */
     Optional<MemberView> answering(ClusterName member) {
         return Optional.ofNullable(views.get(member))
                 .filter(view ->
@@ -49,7 +50,9 @@ record StatusInput(
         return copies;
     }
 
-    /** Returns the copies in the Ready members that have a share. */
+    /**
+ * Returns the copies in the Ready members to which the template is assigned.
+ */
     Map<ClusterName, Document> placedCopies() {
         Map<ClusterName, Document> copies = copies();
         copies.keySet().retainAll(intent.shares().keySet());

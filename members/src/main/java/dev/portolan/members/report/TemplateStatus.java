@@ -21,9 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Aggregates the status of a template from its copies, so that {@code kubectl get}, {@code wait}
- * and {@code rollout status} describe the whole federation. Members that are not Ready add nothing.
- * Pure.
+ * Aggregates the status of a template from its copies in member clusters, so that {@code kubectl get}, {@code wait} and {@code rollout status} describe the whole federation. Members that are not Ready are ignored. Pure.
  */
 final class TemplateStatus {
     private static final Map<ResourceType, BiConsumer<StatusInput, ObjectNode>> AGGREGATORS =
@@ -69,7 +67,9 @@ final class TemplateStatus {
                         .noneMatch(entry -> entry.path("subresource").asText().equals("status"));
     }
 
-    /** A new leader keeps the stored status until it has listed the member or found it lost. */
+    /**
+ * Returns true until this leader has listed the member's objects or found the member not Ready. The stored status is kept until then.
+ */
     private static boolean isAwaited(StatusInput input, ClusterName member) {
         MemberView view = input.views().get(member);
         return view == null

@@ -1,6 +1,5 @@
 /**
- * What the members' views add up to in the federation's own objects, and the loop that writes it
- * there.
+ * Status reporting: aggregates the observed state of member clusters into the control cluster's MemberClusters, Placements, templates and service objects, and writes the changes to the store.
  */
 @NullMarked
 package dev.portolan.members.report;

@@ -32,7 +32,7 @@ class AgentStepTest {
         tick(0);
         take(new AgentStep.PeersRead(List.of(LON)), 0);
         assertThat(tick(1)).containsExactly(new AgentStep.Probe(LON));
-        assertThat(tick(4)).as("while a probe is under way").isEmpty();
+        assertThat(tick(4)).as("while a probe is in flight").isEmpty();
         take(new AgentStep.Measured(LON.name(), 12.5), 4);
         assertThat(tick(5))
                 .as("heartbeat and report only")
@@ -67,13 +67,13 @@ class AgentStepTest {
         take(new AgentStep.PeersRead(List.of(LON, ORE)), 0);
         assertThat(tick(1)).contains(new AgentStep.Probe(LON), new AgentStep.Probe(ORE));
         take(new AgentStep.Measured(LON.name(), 12.5), 1);
-        assertThat(tick(1)).as("the other one is being measured").isEmpty();
+        assertThat(tick(1)).as("the other peer's probe is in flight").isEmpty();
         take(new AgentStep.ProbeFailed(ORE.name()), 2);
         AgentStep.WriteReport first = new AgentStep.WriteReport(report(sample(LON, 1)));
         assertThat(tick(2)).contains(first);
         take(new AgentStep.ReportWritten(first.report()), 2);
         take(new AgentStep.Measured(LON.name(), 12.5), 3);
-        assertThat(tick(3)).as("what is known is reported at its pace").isEmpty();
+        assertThat(tick(3)).as("later measurements wait for the report interval").isEmpty();
         take(new AgentStep.Measured(ORE.name(), 140), 4);
         assertThat(tick(4)).anyMatch(effect -> effect instanceof AgentStep.WriteReport);
     }
@@ -113,7 +113,9 @@ class AgentStepTest {
         assertThat(written(6).unreachable()).isEmpty();
     }
 
-    /** The report that is due now, taken as written. */
+    /**
+ * Returns the report that is due at the given second, and acknowledges its write.
+ */
     private AgentReport written(long second) {
         AgentReport report =
                 tick(second).stream()

@@ -59,7 +59,7 @@ class MemberAgentIT {
                     if (closesConnections) {
                         exchange.getResponseHeaders().set("Connection", "close");
                     }
-                    exchange.sendResponseHeaders(200, 0); // chunked
+                    exchange.sendResponseHeaders(200, 0); // length 0 selects chunked encoding
 
                     exchange.getResponseBody()
                             .write("ok".getBytes(java.nio.charset.StandardCharsets.UTF_8));

@@ -35,7 +35,7 @@ class ApplyGuardTest {
     void revisionsFenceOnlyWithinAFederation() {
         ApplyGuard guard = guard(ResourceType.CONFIG_MAPS, config("a"), true);
         assertThat(guard.refusal(stamped(config("a"), FEDERATION, 1812)))
-                .contains("the member has revision 1812, which is after 35");
+                .contains("the member has revision 1812, which is newer than 35");
         assertThat(guard.refusal(stamped(config("a"), LOST, 1812))).isEmpty();
     }
 

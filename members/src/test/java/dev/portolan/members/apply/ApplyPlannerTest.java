@@ -110,7 +110,7 @@ class ApplyPlannerTest {
 
         want(ResourceType.STATEFUL_SETS, template, 1, FRA);
         copies.put(db, Map.of(LON, new Copy(1, 1)));
-        assertThat(plan().applies()).as("beside another writer").isEmpty();
+        assertThat(plan().applies()).as("while another writer runs").isEmpty();
         copies.clear();
         assertThat(plan().applies().getFirst().body()).isEqualTo(body(db, 1));
 
@@ -179,7 +179,7 @@ class ApplyPlannerTest {
                                 root.withObject("/metadata/annotations").put(Marks.REVISION, "8")));
         assertThat(plan().applies()).isEmpty();
         assertThat(plan().waiting())
-                .containsEntry(SETTINGS, "the member has revision 8, which is after 5");
+                .containsEntry(SETTINGS, "the member has revision 8, which is newer than 5");
     }
 
     @Test

@@ -40,13 +40,13 @@ class ApplyStepTest {
     @Test
     void triesAgainLaterAndLaterAndReportsOnce() {
         assertThat(look(0)).hasSize(1);
-        assertThat(fail("no room", 0)).hasSize(1);
+        assertThat(fail("quota exceeded", 0)).hasSize(1);
         assertThat(look(400)).isEmpty();
         assertThat(look(500)).hasSize(1);
-        assertThat(fail("no room", 500)).as("the same words are not reported again").isEmpty();
+        assertThat(fail("quota exceeded", 500)).as("the same message is not reported again").isEmpty();
         assertThat(look(1_400)).isEmpty();
         assertThat(look(1_500)).hasSize(1);
-        assertThat(fail("other words", 1_500)).hasSize(1);
+        assertThat(fail("another error", 1_500)).hasSize(1);
     }
 
     @Test
@@ -81,7 +81,7 @@ class ApplyStepTest {
         look(0);
         take(new ApplyStep.Applied(creation(), body()), 0);
         assertThat(look(100)).isEmpty();
-        assertThat(look(5_000)).as("but not for ever").hasSize(1);
+        assertThat(look(5_000)).as("after the maximum watch lag").hasSize(1);
     }
 
     @Test

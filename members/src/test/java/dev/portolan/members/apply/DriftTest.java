@@ -21,8 +21,8 @@ class DriftTest {
                     equal objects                 | {'spec':{'replicas':2}}      | {'spec':{'replicas':2}}            | -
                     a changed number              | {'spec':{'replicas':2}}      | {'spec':{'replicas':9}}            | spec.replicas
                     a field that is gone          | {'data':{'a':'1'}}           | {'data':{}}                        | data.a
-                    what the member filled in     | {'spec':{'replicas':2}}      | {'spec':{'replicas':2,'x':1}}      | -
-                    a quantity written otherwise  | {'cpu':'1000m'}              | {'cpu':'1'}                        | -
+                    a server-side default         | {'spec':{'replicas':2}}      | {'spec':{'replicas':2,'x':1}}      | -
+                    an equivalent quantity        | {'cpu':'1000m'}              | {'cpu':'1'}                        | -
                     a changed quantity            | {'cpu':'1000m'}              | {'cpu':'2'}                        | cpu
                     an element's field            | {'c':[{'n':'a','i':'x'}]}    | {'c':[{'n':'a','i':'y'}]}          | c[0].i
                     elements that the member adds | {'c':['a']}                  | {'c':['a','b']}                    | -

@@ -15,13 +15,13 @@ class TemplateBodyTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    what a server fills in | {'kind':'X','metadata':{'name':'a','uid':'u','resourceVersion':'7','generation':2,'creationTimestamp':'t','managedFields':[]},'status':{'x':1}} | {'kind':'X','metadata':{'name':'a'}}
+                    status and server metadata | {'kind':'X','metadata':{'name':'a','uid':'u','resourceVersion':'7','generation':2,'creationTimestamp':'t','managedFields':[]},'status':{'x':1}} | {'kind':'X','metadata':{'name':'a'}}
                     kubectl's own annotation | {'kind':'X','metadata':{'annotations':{'kubectl.kubernetes.io/last-applied-configuration':'{}','mine':'yes'}}} | {'kind':'X','metadata':{'annotations':{'mine':'yes'}}}
-                    but not addresses and node ports | {'kind':'Service','metadata':{},'spec':{'clusterIP':'10.0.0.1','clusterIPs':['10.0.0.1'],'ports':[{'port':80,'nodePort':30080}]}} | {'kind':'Service','metadata':{},'spec':{'clusterIP':'10.0.0.1','clusterIPs':['10.0.0.1'],'ports':[{'port':80,'nodePort':30080}]}}
-                    but not that a Service is headless | {'kind':'Service','metadata':{},'spec':{'clusterIP':'None'}} | {'kind':'Service','metadata':{},'spec':{'clusterIP':'None'}}
-                    but not a claim's volume | {'kind':'PersistentVolumeClaim','metadata':{},'spec':{'volumeName':'pv-1','storageClassName':'fast'}} | {'kind':'PersistentVolumeClaim','metadata':{},'spec':{'volumeName':'pv-1','storageClassName':'fast'}}
+                    keeps cluster IPs and node ports | {'kind':'Service','metadata':{},'spec':{'clusterIP':'10.0.0.1','clusterIPs':['10.0.0.1'],'ports':[{'port':80,'nodePort':30080}]}} | {'kind':'Service','metadata':{},'spec':{'clusterIP':'10.0.0.1','clusterIPs':['10.0.0.1'],'ports':[{'port':80,'nodePort':30080}]}}
+                    keeps a headless Service headless | {'kind':'Service','metadata':{},'spec':{'clusterIP':'None'}} | {'kind':'Service','metadata':{},'spec':{'clusterIP':'None'}}
+                    keeps a claim's volume name | {'kind':'PersistentVolumeClaim','metadata':{},'spec':{'volumeName':'pv-1','storageClassName':'fast'}} | {'kind':'PersistentVolumeClaim','metadata':{},'spec':{'volumeName':'pv-1','storageClassName':'fast'}}
                     a job's TTL, its selector and the labels for it | {'kind':'Job','metadata':{},'spec':{'ttlSecondsAfterFinished':1,'selector':{'a':'b'},'template':{'metadata':{'labels':{'job-name':'j','app':'x'}}}}} | {'kind':'Job','metadata':{},'spec':{'template':{'metadata':{'labels':{'app':'x'}}}}}
-                    but not a selector chosen by hand | {'kind':'Job','metadata':{},'spec':{'manualSelector':true,'selector':{'a':'b'}}} | {'kind':'Job','metadata':{},'spec':{'manualSelector':true,'selector':{'a':'b'}}}
+                    keeps a manual selector | {'kind':'Job','metadata':{},'spec':{'manualSelector':true,'selector':{'a':'b'}}} | {'kind':'Job','metadata':{},'spec':{'manualSelector':true,'selector':{'a':'b'}}}
                     """)
     void leavesOut(String what, String template, String body) {
         assertThat(TemplateBody.of(json(template))).as(what).isEqualTo(json(body));

@@ -57,10 +57,10 @@ class MemberAccessTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    nothing in it           | {}                                        | Secret portolan-system/member-fra needs the key token, or tls.crt and tls.key, or kubeconfig
-                    an authority that's not | {'token':'YQ==','ca.crt':'bm90IG9uZQ=='}  | Secret portolan-system/member-fra, key ca.crt:
+                    empty Secret            | {}                                        | Secret portolan-system/member-fra needs the key token, or tls.crt and tls.key, or kubeconfig
+                    invalid CA certificate  | {'token':'YQ==','ca.crt':'bm90IG9uZQ=='}  | Secret portolan-system/member-fra, key ca.crt:
                     not base64              | {'token':'a'}                             | Secret portolan-system/member-fra, key token: is not base64
-                    a key that's not        | {'tls.key':'bm90IG9uZQ=='}                | Secret portolan-system/member-fra, key tls.key: has no private key
+                    invalid private key     | {'tls.key':'bm90IG9uZQ=='}                | Secret portolan-system/member-fra, key tls.key: has no private key
                     """)
     void saysWhatIsWrongWithWhichKey(String what, String data, String message) {
         assertThat(read(ENDPOINT, data))
@@ -90,10 +90,7 @@ class MemberAccessTest {
                 .isEqualTo(
                         new MemberAccess.Unusable(
                                 MemberDirectory.Reason.CredentialsInvalid,
-                                "Secret portolan-system/member-fra has no kubeconfig that says"
-                                    + " where the member's API is, and spec.endpoint of the"
-                                    + " MemberCluster is missing: set one of them, spec.endpoint as"
-                                    + " https://10.0.0.1:6443"));
+                                "Secret portolan-system/member-fra has no kubeconfig, and spec.endpoint of the MemberCluster is missing: add a kubeconfig, or set spec.endpoint to a URL such as https://10.0.0.1:6443"));
     }
 
     @ParameterizedTest
@@ -122,8 +119,7 @@ class MemberAccessTest {
         String both = kubeconfig(KUBECONFIG).replace("{", "{'token': 'c2VjcmV0', ");
         assertInvalid(
                 read(ENDPOINT, both),
-                "Secret portolan-system/member-fra, key kubeconfig stands beside token, and only"
-                        + " one can be right: remove the one or the others");
+                "Secret portolan-system/member-fra, key kubeconfig cannot be combined with token: remove either the kubeconfig or the other keys");
     }
 
     private static void assertInvalid(MemberAccess.Reading reading, String message) {

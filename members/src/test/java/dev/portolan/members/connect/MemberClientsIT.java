@@ -69,7 +69,9 @@ class MemberClientsIT {
         }
     }
 
-    /** The header {@code Authorization} as a server gets it. */
+    /**
+ * Sends a request with the credentials and returns the {@code Authorization} header that the server receives.
+ */
     private String presentedBy(MemberCredentials credentials) throws IOException {
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -27,7 +27,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Discovery against servers that know KEP-3352 and servers that do not, and against none. */
+/**
+ * Tests a member connection against stub API servers with and without aggregated discovery (KEP-3352), and against wrong endpoints.
+ */
 class MemberConnectionIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -141,7 +143,7 @@ class MemberConnectionIT {
             assertThatThrownBy(() -> discover(there))
                     .isInstanceOf(MemberException.class)
                     .hasMessageContaining(there)
-                    .hasMessageEndingWith("what answers there does not speak TLS");
+                    .hasMessageEndingWith("the endpoint does not speak TLS");
             plain.close();
             answering.join(TIMEOUT);
             assertThatThrownBy(() -> discover(there))
@@ -157,7 +159,7 @@ class MemberConnectionIT {
                 client.getOutputStream()
                         .write("HTTP/1.1 400 \r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             } catch (IOException e) {
-                return; // the test has closed it
+                return; // the test has closed the server socket
             }
         }
     }

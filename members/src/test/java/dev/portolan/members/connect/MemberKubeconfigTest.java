@@ -79,18 +79,18 @@ class MemberKubeconfigTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    a file       | tokenFile: /var/run/token                              | : tokenFile names a file of another machine: put its content into token;
-                    a cert file  | client-certificate: /a.crt, client-key: /a.key         | : client-certificate names a file of another machine: put its content into client-certificate-data;
-                    a program    | exec: {command: aws, apiVersion: v1}                   | : exec names a program of another machine: put the token of a ServiceAccount there
-                    a provider   | auth-provider: {name: gcp}                             | : auth-provider names a login of another machine: put the token
-                    a half       | client-certificate-data: %CRT%                         |  needs both client-certificate-data and client-key-data, or neither
+                    a file       | tokenFile: /var/run/token                              | : tokenFile refers to a file, which is not supported: put its content into token;
+                    a cert file  | client-certificate: /a.crt, client-key: /a.key         | : client-certificate refers to a file, which is not supported: put its content into client-certificate-data;
+                    a program    | exec: {command: aws, apiVersion: v1}                   | : exec is not supported: use a ServiceAccount token
+                    a provider   | auth-provider: {name: gcp}                             | : auth-provider is not supported: use a ServiceAccount token
+                    cert only    | client-certificate-data: %CRT%                         |  needs both client-certificate-data and client-key-data, or neither
                     no cert      | client-certificate-data: YWJj, client-key-data: YWJj   | : client-certificate-data: holds no PEM certificate
                     no key       | client-certificate-data: %CRT%, client-key-data: YWJj  | : client-key-data: has no private key in PEM without a passphrase
                     not base64   | client-certificate-data: a, client-key-data: YWJj      | : client-certificate-data: is not base64
                     wrong shape  | token: [secret]                                        | : token must be a string
                     no password  | username: admin                                        |  needs both username and password, or neither
-                    too much     | token: a, username: b, password: c                     |  has a token and a password: remove one
-                    another self | token: a, as: root                                     | : as is not supported: use the impersonated
+                    two methods  | token: a, username: b, password: c                     |  has a token and a password: remove one
+                    impersonates | token: a, as: root                                     | : as is not supported: use the impersonated
                     nothing      | `tokn: secret`                                         |  has no credentials: it needs a token,
                     """)
     void refusesAUserThatCannotWorkHere(String what, String user, String message) {
@@ -108,9 +108,9 @@ class MemberKubeconfigTest {
                     no server    | certificate-authority: /a.crt                                  | server must be a URL
                     no scheme    | server: '10.0.0.1:6443'                                        | server must be a URL such as https://10.0.0.1:6443
                     a login      | server: 'https://me:secret@10.0.0.1:6443'                      | server must be a URL such as https://10.0.0.1:6443
-                    a file       | server: https://10.0.0.1, certificate-authority: /a.crt        | certificate-authority names a file of another machine
+                    a file       | server: https://10.0.0.1, certificate-authority: /a.crt        | certificate-authority refers to a file, which is not supported
                     not a cert   | server: https://10.0.0.1, certificate-authority-data: YWJj     | certificate-authority-data: holds no PEM certificate
-                    anybody      | server: https://10.0.0.1, insecure-skip-tls-verify: true       | insecure-skip-tls-verify would send the credentials to any server
+                    insecure     | server: https://10.0.0.1, insecure-skip-tls-verify: true       | insecure-skip-tls-verify would send the credentials to any server
                     a proxy      | server: https://10.0.0.1, proxy-url: 'http://10.0.0.2:3128'    | proxy-url is not supported: members are reached directly
                     """)
     void refusesAClusterThatCannotBeReachedAsItSays(String what, String cluster, String message) {

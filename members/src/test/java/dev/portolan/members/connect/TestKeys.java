@@ -4,9 +4,13 @@ import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
-/** A certificate and keys that are only looked at. */
+/**
+ * A certificate and private keys for tests that parse credentials without opening a TLS connection.
+ */
 final class TestKeys {
-    /** Of nobody, valid for a hundred years; its key was never kept. */
+    /**
+ * A self-signed certificate that is valid for 100 years. Its private key was discarded.
+ */
     static final String CERTIFICATE =
             """
             -----BEGIN CERTIFICATE-----
@@ -23,7 +27,9 @@ final class TestKeys {
 
     private TestKeys() {}
 
-    /** A new private key, PEM (PKCS#8). */
+    /**
+ * Generates a private key in PKCS #8 PEM format.
+ */
     static String privateKey(String algorithm) {
         try {
             byte[] encoded =

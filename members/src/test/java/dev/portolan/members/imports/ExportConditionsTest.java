@@ -34,7 +34,7 @@ class ExportConditionsTest {
                         "Ready=True Exported: exported by dublin, lon",
                         "Conflict=False NoConflicts: all exports of this name agree");
         Document written = next(EXPORT, EVERYWHERE).orElseThrow();
-        assertThat(next(written, EVERYWHERE)).as("nothing to say anew").isEmpty();
+        assertThat(next(written, EVERYWHERE)).as("the conditions are unchanged").isEmpty();
     }
 
     @Test
@@ -71,7 +71,7 @@ class ExportConditionsTest {
         assertThat(conditions(in("lon", true))).contains(conflict);
         assertThat(conditions(in("dublin", true)))
                 .contains(
-                        "Ready=False Failed: it is left out: an older export is of another type",
+                        "Ready=False Failed: this export is excluded because an older export has a different type",
                         conflict);
     }
 

@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** The service {@code shop/web} in several members, exported by the federation. */
+/**
+ * A test fixture of member clusters that run the service {@code shop/web}, which has a federation-wide export.
+ */
 final class ExportFixture {
     static final ServiceRef WEB = new ServiceRef(Namespace.of("shop"), "web");
     static final ServicePort HTTP = new ServicePort("http", "TCP", 80);
@@ -32,10 +34,9 @@ final class ExportFixture {
     private boolean gateways = true;
 
     /**
-     * A member, Ready unless its status says otherwise.
-     *
-     * @param spec more of its spec, as {@code 'podNetwork': 'blue'}
-     */
+ * Adds a member, which is Ready unless {@code status} sets conditions.
+ * @param spec additional spec fields, such as {@code 'podNetwork': 'blue'}
+ */
     ExportFixture member(String name, String spec, String status) {
         String ready =
                 "'conditions': [{'type': 'Ready', 'status': 'True', 'reason': '', 'message': '',"
@@ -61,12 +62,16 @@ final class ExportFixture {
         return member(name, "", "");
     }
 
-    /** With so many ready pods, which listen on 8080. */
+    /**
+ * Adds an exporter with the given number of ready pods, which listen on port 8080.
+ */
     ExportFixture serves(String cluster, int pods) {
         return serves(cluster, pods, false, Optional.empty(), HTTP);
     }
 
-    /** The exporters that come after this give their imports such a label and annotation. */
+    /**
+ * Sets the exported label and annotation values of the exporters that are added next.
+ */
     ExportFixture labelled(String label, String annotation) {
         metadata =
                 new ExportedMetadata(
@@ -128,7 +133,9 @@ final class ExportFixture {
         return this;
     }
 
-    /** Takes the gateway from the exporters that are added next. */
+    /**
+ * Omits the gateway of the exporters that are added next.
+ */
     ExportFixture withoutGateways() {
         gateways = false;
         return this;

@@ -9,7 +9,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.Map;
 
-/** The routes from the importer {@code lon} to the exporters {@code dublin} and {@code tokyo}. */
+/**
+ * Tests which of the exporters {@code dublin} and {@code tokyo} receive the traffic of the importer {@code lon}. An exporter is fine, silent (not Ready), serving (not Ready but Serving), drained, unreached (by lon's agent), or without ready endpoints.
+ */
 class ImportRoutesTest {
     private static final String SILENT =
             "'conditions': [{'type': 'Ready', 'status': 'False', 'reason': '', 'message': '',"

@@ -35,7 +35,7 @@ class MemberHealthTest {
         MemberView.Health lost = fail(30);
         assertThat(lost.reason()).isEqualTo("Unreachable");
         assertThat(lost.message()).startsWith("error at 30; check that");
-        assertThat(fail(40)).as("one outage is one write").isEqualTo(lost);
+        assertThat(fail(40)).as("the status is stable during one outage").isEqualTo(lost);
     }
 
     @Test

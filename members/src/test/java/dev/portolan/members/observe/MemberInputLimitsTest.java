@@ -38,10 +38,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+/**
+ * Tests the limits that keep a member cluster's objects from exhausting the control node's memory.
+ */
 class MemberInputLimitsTest {
     private static final FederationUid FEDERATION = new FederationUid("ours");
 
-    /** The labels of a template reach all objects that a controller makes from it. */
+    /**
+ * A large controller-owned object, which has inherited the federation label from its template.
+ */
     private static final Document FAT =
             Document.parse(
                     """

@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** Probes a server that misbehaves in ways that a real API server cannot be made to. */
+/**
+ * Tests health probes against a stub server, with failures that a real API server cannot be made to produce.
+ */
 class MemberProberIT {
     private static final ClusterName FRA = new ClusterName("fra");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -24,8 +24,8 @@ class MemberSnapshotTest {
                     """
                     ours                          | services       | true  | {'labels':{'portolan.dev/federation':'the-federation'}}
                     another federation's          | services       | false | {'labels':{'portolan.dev/federation':'other'}}
-                    nobody's                      | services       | false | {}
-                    going already                 | services       | false | {'labels':{'portolan.dev/federation':'the-federation'},'deletionTimestamp':'t'}
+                    unlabelled                    | services       | false | {}
+                    being deleted                 | services       | false | {'labels':{'portolan.dev/federation':'the-federation'},'deletionTimestamp':'t'}
                     owned by an object of ours    | services       | false | {'labels':{'portolan.dev/federation':'the-federation'},'ownerReferences':[{'name':'x'}]}
                     a slice the member derived    | endpointslices | false | {'labels':{'portolan.dev/federation':'the-federation'}}
                     a slice that we derived       | endpointslices | true  | {'labels':{'portolan.dev/federation':'the-federation','portolan.dev/derived':'import'}}

@@ -17,16 +17,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Views of members for tests. */
+/**
+ * Factories of {@link MemberView}s for tests.
+ */
 public final class Views {
     private Views() {}
 
-    /** A Ready member with an empty inventory. */
+    /**
+ * Returns a Ready member without objects or inventory.
+ */
     public static MemberView ready(ClusterName member) {
         return observed(member, Map.of(), Map.of());
     }
 
-    /** A Ready member whose copy of a workload has this many pods, all of them fine. */
+    /**
+ * Returns a Ready member that runs a workload with all replicas ready.
+ */
     public static MemberView running(ClusterName member, ResourceKey workload, int replicas) {
         var report =
                 new WorkloadReport(
@@ -46,7 +52,9 @@ public final class Views {
         return observed(member, Map.of(workload, report), Map.of());
     }
 
-    /** A Ready member that has this copy of a template. */
+    /**
+ * Returns a Ready member that has the given propagated object.
+ */
     public static MemberView holding(ClusterName member, ResourceKey key, Document copy) {
         var report = WorkloadReport.of(key, copy, ResourceVector.ZERO, 0, Optional.empty());
         return listed(member, key)
@@ -58,7 +66,9 @@ public final class Views {
                         Map.of());
     }
 
-    /** A Ready member whose list of the key's type is complete and empty. */
+    /**
+ * Returns a Ready member whose informer cache for the key's type is synced and empty.
+ */
     public static MemberView listed(ClusterName member, ResourceKey key) {
         return ready(member)
                 .withFacts(
@@ -66,7 +76,9 @@ public final class Views {
                                 Set.of(key.type()), Map.of(), Map.of(), Map.of(), Map.of()));
     }
 
-    /** A Ready member that refuses all pods of a workload beyond {@code accepted}. */
+    /**
+ * Returns a Ready member that refuses all pods of a workload beyond {@code accepted}.
+ */
     public static MemberView refusing(
             ClusterName member, ResourceKey workload, int accepted, String message) {
         WorkloadReport report =
@@ -75,45 +87,52 @@ public final class Views {
         return observed(member, Map.of(workload, report), Map.of());
     }
 
-    /** A Ready member that has this service. */
+    /**
+ * Returns a Ready member that has the given service.
+ */
     public static MemberView serving(ClusterName member, MemberService service) {
         ServiceRef ref = new ServiceRef(service.namespace(), service.spec().service());
         return observed(member, Map.of(), Map.of(ref, service));
     }
 
-    /** The same member, whose agent says this. */
     public static MemberView reporting(MemberView view, AgentReport report) {
         return view.withReport(report);
     }
 
-    /** The same member with other facts. */
     public static MemberView withFacts(MemberView view, MemberFacts facts) {
         return view.withFacts(facts);
     }
 
-    /** The same member, no longer answering. */
+    /**
+ * Returns the view as not Ready with the reason {@code Unreachable}.
+ */
     public static MemberView lost(MemberView view) {
         return notReady(view, "Unreachable", "no answer for 30 s");
     }
 
-    /** The same member after a probe with this result. */
+    /**
+ * Returns the view after a probe with the given result.
+ */
     public static MemberView probed(MemberView view, boolean ready, Contact contact) {
         return view.withHealth(
                 MemberView.Health.of(ready, "Probed", "probed", contact)
                         .withAgent(view.health().agent()));
     }
 
-    /** The same member with its agent in this state. */
+    /**
+ * Returns the view with the given reason for {@code AgentReady}.
+ */
     public static MemberView withAgent(MemberView view, AgentHealth.Reason reason) {
         return view.withHealth(view.health().withAgent(new AgentHealth(reason, Optional.empty())));
     }
 
-    /** The same member, not Ready for a reason. */
     public static MemberView notReady(MemberView view, String reason, String message) {
         return view.withHealth(MemberView.Health.of(false, reason, message, Contact.NONE));
     }
 
-    /** The same member with something that is not as it should be. */
+    /**
+ * Returns the view with a failed or deferred write of the given object.
+ */
     public static MemberView problem(MemberView view, ResourceKey key, String message) {
         return view.withProblems(Map.of(key, message));
     }

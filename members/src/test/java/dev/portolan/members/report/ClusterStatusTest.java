@@ -62,7 +62,7 @@ class ClusterStatusTest {
                                 Instant.EPOCH)
                         .orElseThrow();
         assertThat(MemberCluster.read(lost).status().unreachable()).containsExactly(lon);
-        assertThat(next(lost, fra, Instant.EPOCH)).as("nothing said yet").isEmpty();
+        assertThat(next(lost, fra, Instant.EPOCH)).as("no new agent report").isEmpty();
         Document stopped =
                 next(lost, Views.withAgent(fra, AgentHealth.Reason.HeartbeatLost), Instant.EPOCH)
                         .orElseThrow();

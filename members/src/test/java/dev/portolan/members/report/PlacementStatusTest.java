@@ -81,7 +81,7 @@ class PlacementStatusTest {
         views.put(FRA, Views.problem(Views.ready(FRA), SETTINGS, "exists and is not managed"));
         Placement placement = next();
         assertThat(condition(placement, Placement.APPLIED).message())
-                .isEqualTo("not yet at: fra (configmaps settings: exists and is not managed)");
+                .isEqualTo("not yet applied to: fra (configmaps settings: exists and is not managed)");
         assertThat(condition(placement, Placement.HEALTHY).message())
                 .isEqualTo("0 of 2 replicas are ready");
     }

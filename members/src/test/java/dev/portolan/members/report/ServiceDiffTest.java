@@ -71,7 +71,7 @@ class ServiceDiffTest {
                                 Set.of(FRA),
                                 new ServiceReportBudget(1 << 20),
                                 Instant.EPOCH.plusSeconds(60)));
-        assertThat(since(stored(moved))).as("it went on serving").contains(Instant.EPOCH);
+        assertThat(since(stored(moved))).as("the service never stopped serving").contains(Instant.EPOCH);
 
         Write stopped = only(writes(List.of(stored), Views.serving(FRA, service(""))));
         assertThat(since(stored(stopped))).isEmpty();
@@ -152,8 +152,8 @@ class ServiceDiffTest {
     }
 
     /**
-     * @param address of its endpoint; empty for none
-     */
+ * @param address the address of the only endpoint; empty for no endpoints
+ */
     private static MemberService service(String address) {
         return new MemberService(
                 Namespace.of("shop"),

@@ -3,32 +3,41 @@ package dev.portolan.model.access;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.ResourceType;
 
-/** Something that a caller wants to do, in the words of roles. */
+/**
+ * An action for RBAC to authorize. It corresponds to the resource and non-resource attributes of a Kubernetes SubjectAccessReview.
+ */
 public sealed interface Attempt {
-    /** {@code get}, {@code list}, {@code create}… */
+    /**
+ * Returns the verb, such as {@code get}, {@code list} or {@code create}.
+ */
     String verb();
 
-    /** Where it is wanted; {@link Namespace#NONE} outside of namespaces. */
+    /**
+ * Returns the request's namespace, or {@link Namespace#NONE} at the cluster scope.
+ */
     Namespace namespace();
 
     /**
-     * Something with objects.
-     *
-     * @param resource the plural, with the subresource where it is about one: {@code pods/log}
-     * @param name empty where it is about no single object
-     */
+ * A request for an API resource.
+ * @param resource the plural name, with the subresource if there is one: {@code pods/log}
+ * @param name the object's name; empty for a whole collection
+ */
     record OnResource(String verb, String group, String resource, Namespace namespace, String name)
             implements Attempt {
         /** Every verb on every resource: only a cluster administrator is allowed this. */
         public static final OnResource EVERYTHING =
                 new OnResource("*", "*", "*", Namespace.NONE, "");
 
-        /** About objects of a type as a whole. */
+        /**
+ * Returns a request for all objects of a type.
+ */
         public static OnResource of(String verb, ResourceType type, Namespace namespace) {
             return new OnResource(verb, type.group(), type.plural(), namespace, "");
         }
 
-        /** The same with one object. */
+        /**
+ * Returns a copy that targets a single object.
+ */
         public OnResource named(String object) {
             return new OnResource(verb, group, resource, namespace, object);
         }
@@ -47,7 +56,9 @@ public sealed interface Attempt {
         }
     }
 
-    /** Something with a path that stands for no object. */
+    /**
+ * A request for a non-resource URL, such as {@code /version}.
+ */
     record OnPath(String verb, String path) implements Attempt {
         @Override
         public Namespace namespace() {

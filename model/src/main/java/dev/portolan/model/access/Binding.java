@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Optional;
 
-/** A RoleBinding or ClusterRoleBinding: gives a role to subjects. */
+/**
+ * A Kubernetes RoleBinding or ClusterRoleBinding, which grants a role to subjects.
+ */
 public record Binding(List<Subject> subjects, RoleRef roleRef) {
     public Binding {
         if (roleRef == null) {
@@ -30,7 +32,9 @@ public record Binding(List<Subject> subjects, RoleRef roleRef) {
         }
     }
 
-    /** The role by its kind, {@code Role} or {@code ClusterRole}, and its name. */
+    /**
+ * A reference to the granted role. The kind is {@code Role} or {@code ClusterRole}.
+ */
     public record RoleRef(String kind, String name) {
         public RoleRef {
             requireKindAndName(kind, name);

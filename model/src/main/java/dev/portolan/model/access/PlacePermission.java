@@ -22,7 +22,9 @@ public record PlacePermission(boolean everywhere, Set<String> clusters, String d
 
     public static final PlacePermission EVERYWHERE = new PlacePermission(true, Set.of(), "");
 
-    /** The right to use the members' system namespaces. Only a ClusterRoleBinding can grant it. */
+    /**
+ * The permission to use the members' system namespaces. Only a ClusterRoleBinding can grant it.
+ */
     public static final Attempt.OnResource IN_SYSTEM_NAMESPACES =
             new Attempt.OnResource(
                     VERB, ResourceType.PORTOLAN_GROUP, "memberclusters/system", Namespace.NONE, "");

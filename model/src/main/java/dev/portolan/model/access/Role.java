@@ -9,9 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A Role or ClusterRole.
- *
- * @param aggregationRule whose rules a ClusterRole has beside its own
+ * A Kubernetes Role or ClusterRole.
+ * @param aggregationRule selects other ClusterRoles whose rules this ClusterRole includes
  */
 public record Role(List<Rule> rules, Optional<Aggregation> aggregationRule) {
     public Role {
@@ -22,7 +21,9 @@ public record Role(List<Rule> rules, Optional<Aggregation> aggregationRule) {
         return object.as(Role.class, role -> role.read(Role.class));
     }
 
-    /** ClusterRoles by their labels; any of the selectors. */
+    /**
+ * Selects the ClusterRoles whose labels match any of the selectors.
+ */
     public record Aggregation(List<LabelSelector> clusterRoleSelectors) {
         public Aggregation {
             clusterRoleSelectors = Json.listOrEmpty(clusterRoleSelectors);

@@ -9,13 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One rule of a Role or ClusterRole: everything that its lists allow together. {@code *} stands for
- * all.
- *
- * @param resources plurals, {@code pods/log} for a subresource, {@code *}{@code /scale} for that of
- *     all
- * @param resourceNames the only objects that it is about; empty for all
- * @param nonResourceUrls paths; one that ends with {@code *} stands for all that begin so
+ * One rule of a Role or ClusterRole (Kubernetes' {@code PolicyRule}). It allows every combination of the entries in its lists, and {@code *} is a wildcard.
+ * @param resources plural names; {@code pods/log} is a subresource, and {@code *}{@code /scale} is that subresource of every resource
+ * @param resourceNames the objects to which the rule is restricted; empty for all
+ * @param nonResourceUrls URL paths; a trailing {@code *} matches any suffix
  */
 public record Rule(
         List<String> verbs,
@@ -50,7 +47,9 @@ public record Rule(
                 };
     }
 
-    /** Everything that the rule allows, each by itself. */
+    /**
+ * Expands the rule into one request for each combination that it allows.
+ */
     public Stream<Attempt> attempts(Namespace namespace) {
         List<String> names = resourceNames.isEmpty() ? List.of("") : resourceNames;
         return verbs.stream()
@@ -72,7 +71,9 @@ public record Rule(
                                                                                         name))))));
     }
 
-    /** Returns true if the rule allows the attempt on at least one object, whatever its name. */
+    /**
+ * Returns true if the rule allows the request on at least one object, whatever its name.
+ */
     boolean allowsSomeName(Attempt.OnResource attempt) {
         return allows(resourceNames.isEmpty() ? attempt : attempt.named(resourceNames.getFirst()));
     }

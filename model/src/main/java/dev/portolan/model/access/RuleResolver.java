@@ -30,10 +30,10 @@ public final class RuleResolver {
     private final BiConsumer<Document, DocumentException> onUnreadable;
 
     /**
-     * @param lister returns the objects of a type in a namespace
-     * @param onUnreadable receives each binding that grants nothing because it or its role is
-     *     malformed
-     */
+ * Creates a resolver over stored roles and bindings.
+ * @param lister returns the objects of a type in a namespace
+ * @param onUnreadable receives each binding that grants nothing because it or its role is malformed
+ */
     public RuleResolver(
             BiFunction<ResourceType, Namespace, List<Document>> lister,
             Function<ResourceKey, Optional<Document>> getter,
@@ -44,10 +44,9 @@ public final class RuleResolver {
     }
 
     /**
-     * A rule that a user holds.
-     *
-     * @param by the binding that grants it, in words
-     */
+ * A rule that a user holds.
+ * @param by a description of the binding that grants it
+ */
     public record Grant(Rule rule, String by) {}
 
     /** Returns the rules in a namespace, or at the cluster scope for {@link Namespace#NONE}. */
@@ -61,7 +60,8 @@ public final class RuleResolver {
         if (!namespace.isNone()) {
             bindings.addAll(lister.apply(ResourceType.ROLE_BINDINGS, namespace));
         }
-        // Each role is read once, so many bindings of one large role do not multiply the work.
+        // Read each role once, so that repeated bindings of one large role do not multiply the
+        // work.
         Set<ResourceKey> seenRoles = new HashSet<>();
         return bindings.stream().flatMap(binding -> grantedBy(binding, user, seenRoles));
     }

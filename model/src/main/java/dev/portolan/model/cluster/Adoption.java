@@ -5,7 +5,9 @@ import dev.portolan.model.resource.Namespace;
 
 import java.util.Locale;
 
-/** The names by which this federation takes over objects that another one left in a member. */
+/**
+ * The annotation and status keys with which this federation adopts objects that another federation left in a member cluster.
+ */
 public final class Adoption {
     /**
      * Allows adoption if set to {@code "true"}, on a MemberCluster or on one object in a member.

@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.regex.Pattern;
 
-/** The name of a member cluster: a DNS label (RFC 1123), since it stands in DNS names. */
+/**
+ * The name of a member cluster. It must be a DNS label (RFC 1123), because it appears in DNS names.
+ */
 public record ClusterName(@JsonValue String value) implements Comparable<ClusterName> {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
@@ -15,17 +17,13 @@ public record ClusterName(@JsonValue String value) implements Comparable<Cluster
     public ClusterName {
         if (!LABEL.matcher(value).matches()) {
             throw new IllegalArgumentException(
-                    "\""
-                            + value
-                            + "\" is not a cluster name: use lower-case letters, digits and '-', at"
-                            + " most 63, as in aws-frankfurt");
+                    "\"" + value + "\" is not a cluster name: use at most 63 lower-case letters, digits and '-', as in aws-frankfurt");
         }
     }
 
     /**
-     * Written out: a name server compares these from its first question on, and it is compiled
-     * sooner.
-     */
+ * Compares by value. Handwritten because the DNS server calls it from the first query on, and the JIT compiles it sooner than a record's generated method.
+ */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ClusterName name && name.value.equals(value);

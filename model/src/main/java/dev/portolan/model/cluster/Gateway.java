@@ -1,9 +1,8 @@
 package dev.portolan.model.cluster;
 
 /**
- * Where traffic and probes from outside enter a member.
- *
- * @param address an IP address, v4 or v6
- * @param port of the HTTP port that answers probes
+ * The address at which external traffic and latency probes enter a member cluster.
+ * @param address an IPv4 or IPv6 address
+ * @param port the HTTP port that answers probes
  */
 public record Gateway(String address, int port) {}

@@ -5,8 +5,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * Measured round trips between members in milliseconds: not symmetric, perhaps incomplete. A member
- * is at 0 ms from itself.
+ * The measured round-trip times between member clusters, in milliseconds, by source and destination. The matrix may be asymmetric and incomplete. A member is 0 ms from itself.
  */
 public record LatencyMatrix(Map<ClusterName, Map<ClusterName, Double>> millis) {
     public static final LatencyMatrix EMPTY = new LatencyMatrix(Map.of());
@@ -17,7 +16,9 @@ public record LatencyMatrix(Map<ClusterName, Map<ClusterName, Double>> millis) {
         millis = Map.copyOf(rows);
     }
 
-    /** The medians that the members report. */
+    /**
+ * Builds the matrix from the median latencies in the members' status.
+ */
     public static LatencyMatrix of(Iterable<MemberCluster> members) {
         Map<ClusterName, Map<ClusterName, Double>> rows = new HashMap<>();
         for (MemberCluster member : members) {
@@ -28,7 +29,9 @@ public record LatencyMatrix(Map<ClusterName, Map<ClusterName, Double>> millis) {
         return new LatencyMatrix(rows);
     }
 
-    /** The measured round trip, else the one of the other direction, else nothing. */
+    /**
+ * Returns the round-trip time, falling back to the reverse direction; empty if neither was measured.
+ */
     public OptionalDouble between(ClusterName from, ClusterName to) {
         if (from.equals(to)) {
             return OptionalDouble.of(0);

@@ -4,13 +4,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The measured round trip from one member to another. Not symmetric.
- *
- * @param to the other end
- * @param p50Millis the median of the recent probes, in milliseconds
- * @param p99Millis their 99th percentile, in milliseconds
- * @param samples how many probes that is
- * @param measuredAt when the last of them ended
+ * The measured round-trip time from one member cluster to another. The reverse direction may differ.
+ * @param to the probed member
+ * @param p50Millis the median of the recent probes
+ * @param p99Millis the 99th percentile of the recent probes
+ * @param samples the number of probes
+ * @param measuredAt the time at which the last probe ended
  * @param rise present while the median has risen too recently to count for placement
  */
 public record LatencySample(

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A member cluster as the federation knows it ({@code portolan.dev/v1alpha1 MemberCluster}). */
+/**
+ * A Kubernetes cluster that belongs to the federation ({@code portolan.dev/v1alpha1 MemberCluster}).
+ */
 public record MemberCluster(
         ClusterName name, Map<String, String> labels, Spec spec, Status status) {
     public static final String KIND = "MemberCluster";
@@ -36,22 +38,17 @@ public record MemberCluster(
     }
 
     /**
-     * What the operator writes.
-     *
-     * @param endpoint the member's API server, {@code https://host:port}; empty where the Secret's
-     *     kubeconfig says it
-     * @param credentialsRef the Secret with {@code token} or {@code tls.crt}/{@code tls.key}, and
-     *     {@code ca.crt}, or with {@code kubeconfig}
-     * @param zones availability zones that the member spans
-     * @param storageClasses the federation's class names mapped to the member's
-     * @param gateway where other members' probes and traffic enter
-     * @param networks CIDRs whose DNS clients count as inside this member
-     * @param costPerCoreHour in whatever currency all members' are
-     * @param carbonIntensity grams of carbon dioxide equivalent per kWh; where it is empty, that of
-     *     the cloud's region counts, if it is known
-     * @param podNetwork the network that its pods are in: members of the same one reach each
-     *     other's pods without a gateway; empty where it is a network of its own
-     */
+ * The connection settings and topology, written by the operator.
+ * @param endpoint the member's API server, {@code https://host:port}; empty to use the one in the Secret's kubeconfig
+ * @param credentialsRef a Secret with either {@code kubeconfig}, or {@code ca.crt} plus {@code token} or {@code tls.crt}/{@code tls.key}
+ * @param zones the availability zones that the member spans
+ * @param storageClasses maps the federation's storage class names to the member's
+ * @param gateway the entry point for other members' probes and traffic
+ * @param networks the CIDRs whose DNS clients count as inside this member
+ * @param costPerCoreHour the price of a core, in the same currency for all members
+ * @param carbonIntensity grams of carbon dioxide equivalent per kWh; defaults to the figure for the cloud region, if known
+ * @param podNetwork the name of the pod network; members that share one reach each other's pods without a gateway. Empty for an isolated network
+ */
     public record Spec(
             String endpoint,
             Optional<SecretReference> credentialsRef,
@@ -71,8 +68,7 @@ public record MemberCluster(
             credentialsRef = credentialsRef == null ? Optional.empty() : credentialsRef;
             if (endpoint.isEmpty() && credentialsRef.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "a member needs an endpoint, as https://10.0.0.1:6443, or a credentialsRef"
-                                + " to a Secret with a kubeconfig");
+                        "a member needs an endpoint, such as https://10.0.0.1:6443, or a credentialsRef to a Secret with a kubeconfig");
             }
             provider = provider == null ? "" : provider;
             region = region == null ? "" : region;
@@ -126,7 +122,9 @@ public record MemberCluster(
         }
     }
 
-    /** Names a Secret. */
+    /**
+ * A reference to a Secret in the control cluster.
+ */
     public record SecretReference(Namespace namespace, String name) {
         public ResourceKey key() {
             return new ResourceKey(ResourceType.SECRETS, namespace, name);
@@ -134,29 +132,23 @@ public record MemberCluster(
     }
 
     /**
-     * What the system has seen.
-     *
-     * @param kubernetesVersion as the member's {@code /version} gives it, or empty
-     * @param apis the kinds it serves, each as {@code group/version/Kind} ({@code v1/Kind} for the
-     *     core group)
-     * @param nodeShapes its capacity histogram; free is without any pod that runs, ours or foreign
-     * @param allocatable the sum over its ready nodes, tainted ones included
-     * @param foreign what pods use that no placement accounts for
-     * @param latency measured from inside this member to the others
-     * @param heartbeat the agent's latest heartbeat when {@code AgentReady} was last decided
-     * @param unreachable members whose gateways do not answer this one's probes
-     * @param clusterId the UID of the member's namespace {@code kube-system}; empty until it is
-     *     read
-     * @param endpoint the value of {@code spec.endpoint} at which the identity was last confirmed
-     * @param agent empty without an agent
-     * @param nodePools the labels and taints of its nodes, ready or not
-     * @param adoptable replicas of other federations' workloads by {@link Adoption#id}; absent
-     *     until the member has reported them, and if there are none and adoption is not allowed
-     * @param appliedTypes the types, beyond those that are always watched, of which it may hold
-     *     copies, each as {@code plural.group}
-     * @param volumeClaims the names of its bound PersistentVolumeClaims by namespace, as last seen;
-     *     see {@link #UNLISTED}
-     */
+ * The observed state of the member.
+ * @param kubernetesVersion the version from the member's {@code /version}, or empty
+ * @param apis the served kinds, each as {@code group/version/Kind} ({@code v1/Kind} for the core group)
+ * @param nodeShapes the capacity histogram; free capacity accounts for all running pods, whether or not Portolan placed them
+ * @param allocatable the sum over the ready nodes, tainted ones included
+ * @param foreign the resources used by pods that belong to no Placement
+ * @param latency the round-trip times from this member to the others
+ * @param heartbeat the agent's latest heartbeat when {@code AgentReady} was last decided
+ * @param unreachable the members whose gateways do not answer this member's probes
+ * @param clusterId the UID of the member's namespace {@code kube-system}; empty until it is read
+ * @param endpoint the value of {@code spec.endpoint} at which the identity was last confirmed
+ * @param agent empty without an agent
+ * @param nodePools the labels and taints of the nodes, ready or not
+ * @param adoptable the replica counts of other federations' workloads, by {@link Adoption#id}; absent until the member has reported them, and if there are none and adoption is not allowed
+ * @param appliedTypes the resource types that may have been propagated to the member, beyond those that are always watched, each as {@code plural.group}
+ * @param volumeClaims the names of the bound PersistentVolumeClaims by namespace, as last seen; see {@link #UNLISTED}
+ */
     public record Status(
             List<Condition> conditions,
             String kubernetesVersion,
@@ -176,8 +168,8 @@ public record MemberCluster(
             List<String> appliedTypes,
             Map<String, List<String>> volumeClaims) {
         /**
-         * Stands in {@link #volumeClaims} for names, or for namespaces, that are too many to list.
-         */
+ * The placeholder in {@link #volumeClaims} for claims or namespaces that are too many to list.
+ */
         public static final String UNLISTED = "*";
 
         public static final Status UNKNOWN =
@@ -258,8 +250,9 @@ public record MemberCluster(
     }
 
     /**
-     * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
-     */
+ * Decodes a MemberCluster object.
+ * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+ */
     public static MemberCluster read(Document document) {
         return document.as(MemberCluster.class, MemberCluster::of);
     }
@@ -278,7 +271,9 @@ public record MemberCluster(
         return ResourceKey.of(ResourceType.MEMBER_CLUSTERS, name.value());
     }
 
-    /** The condition of this type, if the status has one. */
+    /**
+ * Returns the status condition of this type, if there is one.
+ */
     public Optional<Condition> condition(String type) {
         return status.conditions().stream().filter(c -> c.type().equals(type)).findFirst();
     }
@@ -293,7 +288,9 @@ public record MemberCluster(
         return isReady() || condition(SERVING).isPresent();
     }
 
-    /** The time since which the member has been fit for traffic; empty if it is not. */
+    /**
+ * Returns the time since which the member has been fit for traffic; empty if it is not.
+ */
     public Optional<Instant> servingSince() {
         return condition(SERVING)
                 .filter(Condition::isTrue)
@@ -307,9 +304,8 @@ public record MemberCluster(
     }
 
     /**
-     * The time from which tolerations of {@link Taint#UNREACHABLE} count. Empty while the member
-     * serves, and while failover is suspended.
-     */
+ * Returns the time from which tolerations of {@link Taint#UNREACHABLE} count. Empty while the member serves, and while failover is suspended.
+ */
     public Optional<Instant> lostSince() {
         Optional<Condition> serving = condition(SERVING);
         return isReady() || serving.isEmpty()
@@ -323,19 +319,25 @@ public record MemberCluster(
         return status.conditions().stream().anyMatch(c -> c.type().equals(READY) && c.isTrue());
     }
 
-    /** Whether pods here reach those of another member without its gateway. */
+    /**
+ * Returns true if this member's pods reach the other member's pods without a gateway.
+ */
     public boolean sharesPodNetworkWith(MemberCluster other) {
         return name.equals(other.name)
                 || (!spec.podNetwork().isEmpty()
                         && spec.podNetwork().equals(other.spec.podNetwork()));
     }
 
-    /** Whether all work is to leave it. */
+    /**
+ * Returns true if the member has the taint {@link Taint#DRAINED}.
+ */
     public boolean isDrained() {
         return spec.taints().stream().anyMatch(taint -> taint.key().equals(Taint.DRAINED));
     }
 
-    /** Since when it has been ready; empty while it is not. */
+    /**
+ * Returns the time at which the member became Ready; empty if it is not Ready.
+ */
     public Optional<Instant> readySince() {
         return status.conditions().stream()
                 .filter(condition -> condition.type().equals(READY) && condition.isTrue())
@@ -343,7 +345,9 @@ public record MemberCluster(
                 .findFirst();
     }
 
-    /** Since when it has not been ready; empty while it is, and where it has never reported. */
+    /**
+ * Returns the time at which the member stopped being Ready; empty if it is Ready or has never reported.
+ */
     public Optional<Instant> notReadySince() {
         return status.conditions().stream()
                 .filter(condition -> condition.type().equals(READY) && !condition.isTrue())

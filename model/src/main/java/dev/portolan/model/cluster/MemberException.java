@@ -1,15 +1,21 @@
 package dev.portolan.model.cluster;
 
-/** A member did not do what was asked. */
+/**
+ * A failed request to a member cluster.
+ */
 public final class MemberException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public enum Reason {
-        /** No answer in time, no connection, or no such member. */
+        /**
+ * The request timed out, the connection failed, or the member is unknown.
+ */
         UNREACHABLE,
         /** The member's API server refused the object; the message says why. */
         REFUSED,
-        /** Somebody with a higher term was there. */
+        /**
+ * A leader with a higher Raft term has already written the object.
+ */
         FENCED
     }
 

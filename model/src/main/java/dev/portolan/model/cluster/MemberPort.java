@@ -11,29 +11,27 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Access to objects inside members for the loops of the leader. Blocking, with a deadline of its
- * own; safe for use by many threads. Every call throws {@link MemberException} when the member did
- * not answer or refused.
+ * The interface through which the leader's control loops read and write objects in member clusters.
+ * 
+ * <p>Thread-safe. Each call blocks up to a timeout, and throws {@link MemberException} if the member is unreachable or rejects the request.
  */
 public interface MemberPort {
     Optional<Document> get(ClusterName member, ResourceKey key);
 
     /**
-     * Objects of a type in a namespace ({@link Namespace#NONE} for all) that carry all of {@code
-     * labels}.
-     */
+ * Lists the objects of a type that have all of {@code labels}, in one namespace or, for {@link Namespace#NONE}, in all.
+ */
     List<Document> list(
             ClusterName member, ResourceType type, Namespace namespace, Map<String, String> labels);
 
     /**
-     * Brings an object to this content by server-side apply as field manager {@code portolan},
-     * creating its namespace where that is missing. Fenced: carries {@code term} as the annotation
-     * {@code portolan.dev/term} and never writes over an object that carries a higher one.
-     *
-     * @return the object as the member has it now
-     */
+ * Writes an object by server-side apply as field manager {@code portolan}, and creates its namespace if needed. To fence deposed leaders, it stores {@code term} in the annotation {@code portolan.dev/term} and never overwrites an object with a higher term.
+ * @return the object as the member has stored it
+ */
     Document apply(ClusterName member, Document object, Term term);
 
-    /** Removes an object, fenced as {@link #apply}; nothing happens where it does not exist. */
+    /**
+ * Deletes an object if it exists, with the same fencing as {@link #apply}.
+ */
     void delete(ClusterName member, ResourceKey key, Term term);
 }

@@ -3,10 +3,9 @@ package dev.portolan.model.cluster;
 import dev.portolan.model.quantity.Bytes;
 
 /**
- * A storage class of a member.
- *
- * @param name its name there
- * @param isDefault whether claims that name no class get it
- * @param free what can still be provisioned
+ * A StorageClass of a member cluster, with its remaining capacity.
+ * @param name the name of the class in the member
+ * @param isDefault whether PersistentVolumeClaims without a class use it
+ * @param free the capacity that can still be provisioned
  */
 public record StorageOffer(String name, String provisioner, boolean isDefault, Bytes free) {}

@@ -6,19 +6,27 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A mark on a cluster that keeps work away unless it is tolerated, as Kubernetes has it on nodes.
+ * A Kubernetes taint on a member cluster or on its nodes. It repels workloads that do not tolerate it.
  */
 public record Taint(String key, String value, Effect effect) {
-    /** The taint of a cluster that has stopped answering; set and removed by the system. */
+    /**
+ * The key of the taint that Portolan gives to a cluster while it is unreachable.
+ */
     public static final String UNREACHABLE = "portolan.dev/unreachable";
 
-    /** The taint of a cluster that all work is to leave; set and removed by who drains it. */
+    /**
+ * The key of the taint that an operator sets to drain all workloads from a cluster.
+ */
     public static final String DRAINED = "portolan.dev/drained";
 
     public enum Effect {
-        /** New work stays away. */
+        /**
+ * Prevents new placements.
+ */
         NoSchedule,
-        /** Work that is there leaves as well, once its toleration has run out. */
+        /**
+ * Also evicts running workloads once their toleration expires.
+ */
         NoExecute
     }
 

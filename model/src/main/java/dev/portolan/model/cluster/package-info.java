@@ -1,4 +1,6 @@
-/** Member clusters: where they are, what they hold, how far apart they are, what they refuse. */
+/**
+ * Member clusters: their location, capacity, taints and mutual latencies, and the interface for reading and writing objects in them.
+ */
 @NullMarked
 package dev.portolan.model.cluster;
 

@@ -3,16 +3,14 @@ package dev.portolan.model.control;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Copies of everything that the control cluster remembers, for the day on which all is lost. */
+/**
+ * A source of backups of the control cluster's whole replicated state, for disaster recovery.
+ */
 public interface Backups {
     /**
-     * Writes a backup: the state at one point of the log, with everything in it that anybody was
-     * acknowledged before the call. Writes go on meanwhile. Blocking for as long as {@code target}
-     * takes; that stays open.
-     *
-     * @throws dev.portolan.model.resource.StoreException {@code UNAVAILABLE} without a leader, when
-     *     nothing has been written yet
-     * @throws IOException when {@code target} fails
-     */
+ * Writes a consistent backup that includes every write acknowledged before the call. The store keeps accepting writes meanwhile. Blocks until the backup is complete, and leaves {@code target} open.
+ * @throws dev.portolan.model.resource.StoreException {@code UNAVAILABLE} if there is no leader; {@code target} is then untouched
+ * @throws IOException if writing to {@code target} fails
+ */
     void write(OutputStream target) throws IOException;
 }

@@ -5,50 +5,45 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The nodes of the control cluster, and changes of them while it runs. Any node may be asked: it
- * passes on what only the leader can do. Blocking, each call within a bound; safe for use by many
- * threads. A change throws {@link dev.portolan.model.resource.StoreException} when there was no
- * outcome in time; whether it was {@code AMBIGUOUS} is then seen in {@link #nodes}.
+ * The administration interface for the control cluster's Raft membership and leadership. Any node accepts a call and forwards it to the leader if needed.
+ * 
+ * <p>Thread-safe; calls block for a bounded time. A change that times out throws {@link dev.portolan.model.resource.StoreException}. If the reason is {@code AMBIGUOUS}, {@link #nodes} shows whether the change took effect.
  */
 public interface ControlCluster {
     /**
-     * Who belongs to the cluster, as its leader sees it; as this node does where it reaches no
-     * leader. Never throws for want of one.
-     */
+ * Returns the leader's view of the membership, or this node's view if no leader is reachable.
+ */
     View nodes();
 
     /**
-     * Adds a node, which is to be started to join. In force when this returns; the node votes by
-     * itself once it has caught up.
-     */
+ * Adds a node as a non-voter, and returns once the change is in effect. The node must be started with {@code control.join}. It becomes a voter automatically when it has caught up.
+ */
     Outcome add(NodeAddress node);
 
     /**
-     * Takes a node out for good: it comes back only empty, and added anew.
-     *
-     * @param force also when the others must catch up first, and nothing can be written until they
-     *     have
-     */
+ * Removes a node permanently. To rejoin, it must be wiped and added again.
+ * @param force whether to proceed even if writes then stall until the remaining nodes catch up
+ */
     Outcome remove(NodeName node, boolean force);
 
     /**
-     * Has another node lead, and returns when it does.
-     *
-     * @param to empty for the one that has the most of the log
-     */
+ * Transfers leadership, and returns once the new leader has taken over.
+ * @param to the new leader; empty for the node with the most complete log
+ */
     Outcome transfer(Optional<NodeName> to);
 
     /**
-     * The cluster in the eyes of one node.
-     *
-     * @param seenBy that node
-     */
+ * One node's view of the membership.
+ * @param seenBy the node that reported the view
+ */
     record View(NodeName seenBy, List<Node> nodes) {
         public View {
             nodes = List.copyOf(nodes);
         }
 
-        /** Whether a leader says so; the view of another may be old. */
+        /**
+ * Returns true if the leader reported this view. A follower's view may be stale.
+ */
         public boolean isLeaders() {
             return nodes.stream()
                     .anyMatch(node ->
@@ -57,50 +52,68 @@ public interface ControlCluster {
     }
 
     /**
-     * @param progress empty where the view is not the leader's: only a leader hears from everybody
-     */
+ * One control node in a view.
+ * @param progress empty unless the view is the leader's, since only the leader tracks all nodes
+ */
     record Node(NodeAddress address, Role role, Optional<Progress> progress) {}
 
-    /** What a node is to the cluster. */
+    /**
+ * A node's role in the Raft configuration.
+ */
     enum Role {
         LEADER,
-        /** Counts in majorities, and may lead. */
+        /**
+ * Counts towards the quorum and may become leader.
+ */
         VOTER,
-        /** Is catching up. */
+        /**
+ * A learner that is still catching up with the log.
+ */
         JOINING
     }
 
     /**
-     * @param behind how many entries of the log it is not known to have on its disk
-     * @param silent since it was heard
-     */
+ * A node's replication progress, as the leader tracks it.
+ * @param behind the number of log entries that the node is not known to have persisted
+ * @param silent the time since the leader last received a message from the node
+ */
     record Progress(long behind, Duration silent) {}
 
-    /** What became of a change. */
+    /**
+ * The result of a membership change or a leadership transfer.
+ */
     sealed interface Outcome {}
 
     /**
-     * It is in force.
-     *
-     * @param node that was added or removed, or that leads now
-     */
+ * The change is in effect.
+ * @param node the node that was added or removed, or the new leader
+ */
     record Done(NodeName node) implements Outcome {}
 
     /**
-     * Nothing was done.
-     *
-     * @param why with what to do about it
-     */
+ * The change was rejected and had no effect.
+ * @param why an explanation for the operator, with the remedy
+ */
     record Refused(Reason reason, String why) implements Outcome {
-        /** What a program may conclude. */
+        /**
+ * The machine-readable cause of a rejection.
+ */
         public enum Reason {
-            /** There is such a node already. */
+            /**
+ * The node already belongs to the cluster.
+ */
             EXISTS,
-            /** There is no such node. */
+            /**
+ * The node does not belong to the cluster.
+ */
             UNKNOWN,
-            /** Another change is under way: the same call may succeed in a moment. */
+            /**
+ * Another change is in progress; a retry may succeed.
+ */
             BUSY,
-            /** The cluster would be worse off, or is not ready for it. */
+            /**
+ * The change would endanger the cluster, or the cluster is not ready for it.
+ */
             UNSAFE
         }
     }

@@ -3,9 +3,7 @@ package dev.portolan.model.control;
 import dev.portolan.model.resource.StoredObject;
 
 /**
- * Where loops tell people what they did and why: Kubernetes events on the object concerned. Never
- * throws and never blocks for long; an event that cannot be stored is logged instead. Repeats of
- * one event raise its count.
+ * The interface through which control loops record Kubernetes Events. It never throws and never blocks for long: an event that cannot be stored is logged instead. A repeated event increments the count of the existing one.
  */
 public interface EventSink {
     enum Severity {
@@ -14,11 +12,9 @@ public interface EventSink {
     }
 
     /**
-     * Records an event.
-     *
-     * @param about the object concerned
-     * @param reason one word in CamelCase
-     * @param message a sentence for people
-     */
+ * Records an event on an object.
+ * @param reason one word in CamelCase
+ * @param message a human-readable sentence
+ */
     void record(StoredObject about, Severity severity, String reason, String message);
 }

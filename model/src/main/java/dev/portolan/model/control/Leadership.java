@@ -2,19 +2,21 @@ package dev.portolan.model.control;
 
 import java.util.Optional;
 
-/** Whether this node leads the control cluster. Safe for use by many threads. */
+/**
+ * The Raft leadership status of this control node, for loops that run only on the leader. Thread-safe.
+ */
 public interface Leadership {
     /**
-     * The term in which this node leads and has applied everything of earlier terms; empty while it
-     * does not lead. An answer may be outdated on arrival: what leaves the process carries the
-     * term, and whoever receives it refuses lower ones.
-     */
+ * Returns the current term if this node is the leader and has applied all entries of earlier terms; otherwise empty. The result may be stale at once, so outgoing writes must include the term, and their receivers must reject lower terms.
+ */
     Optional<Term> leading();
 
     /** Calls {@code listener} after each change of {@link #leading()}, one call at a time. */
     void onChange(Runnable listener);
 
-    /** A node that always leads in {@code term}: for tests and simulations. */
+    /**
+ * Returns a stub that is always the leader in {@code term}, for tests and simulations.
+ */
     static Leadership always(Term term) {
         return new Leadership() {
             @Override
@@ -24,7 +26,7 @@ public interface Leadership {
 
             @Override
             public void onChange(Runnable listener) {
-                // never changes
+                // Leadership never changes, so the listener is never called.
             }
         };
     }

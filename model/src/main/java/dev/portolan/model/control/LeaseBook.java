@@ -5,25 +5,26 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Named leases in the replicated state: at most one holder at a time. Blocking; safe for use by
- * many threads.
+ * Named leases in the control cluster's replicated state, each with at most one holder at a time. Blocking and thread-safe.
  */
 public interface LeaseBook {
     /**
-     * Takes or renews a lease.
-     *
-     * @param now the caller's time, by which expiry is judged
-     * @return the lease in force afterwards; its holder is somebody else's where it was refused
-     */
+ * Acquires or renews a lease.
+ * @param now the caller's time, which decides whether the lease has expired
+ * @return the lease after the call; it has a different holder if the attempt failed
+ */
     Lease acquire(String name, String holder, Duration ttl, Instant now);
 
-    /** Gives a lease back; nothing happens where {@code holder} does not have it. */
+    /**
+ * Releases a lease. Does nothing unless {@code holder} holds it.
+ */
     void release(String name, String holder);
 
     Optional<Lease> find(String name);
 
     /**
-     * @param expires from when on another holder may take it
-     */
+ * A granted lease.
+ * @param expires the time from which another holder may acquire it
+ */
     record Lease(String name, String holder, Instant expires) {}
 }

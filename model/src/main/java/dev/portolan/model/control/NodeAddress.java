@@ -1,6 +1,8 @@
 package dev.portolan.model.control;
 
-/** Where a node of the control cluster is reached by the others. */
+/**
+ * A control node's name, with the address at which its Raft peers reach it.
+ */
 public record NodeAddress(NodeName node, String host, int port) {
     private static final int HIGHEST_PORT = 65_535;
 
@@ -20,10 +22,9 @@ public record NodeAddress(NodeName node, String host, int port) {
     }
 
     /**
-     * Reads {@code name=host:port}.
-     *
-     * @throws IllegalArgumentException when it is not of this form
-     */
+ * Parses {@code name=host:port}.
+ * @throws IllegalArgumentException if the text has another form
+ */
     public static NodeAddress parse(String text) {
         int sign = text.indexOf('=');
         int colon = text.lastIndexOf(':');
@@ -36,7 +37,9 @@ public record NodeAddress(NodeName node, String host, int port) {
                 Integer.parseInt(text.substring(colon + 1)));
     }
 
-    /** {@code 10.0.0.1:7443}, {@code [::1]:7443}. */
+    /**
+ * Returns the address in the form {@code 10.0.0.1:7443} or {@code [::1]:7443}.
+ */
     public String hostAndPort() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }

@@ -4,14 +4,13 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * The leader's term: fences everything that a leader sends out of its process. Neither an index nor
- * a revision.
+ * A Raft term. The leader attaches it to every outgoing write as a fencing token. It is a separate type so that it cannot be confused with a log index or a store revision.
  */
 public record Term(@JsonValue long value) implements Comparable<Term> {
     @JsonCreator
     public Term {
         if (value < 0) {
-            throw new IllegalArgumentException("a term is not negative: " + value);
+            throw new IllegalArgumentException("a term must not be negative: " + value);
         }
     }
 

@@ -1,4 +1,6 @@
-/** Ports to the control cluster: its nodes, leadership and its term, leases, backups. */
+/**
+ * Interfaces to the control cluster: membership, leadership and the Raft term, leases, events and backups.
+ */
 @NullMarked
 package dev.portolan.model.control;
 

@@ -16,13 +16,14 @@ public record HostPort(String host, int port) {
 
     public HostPort {
         if (port < 0 || port > 65535) {
-            throw new IllegalArgumentException("a port is 0 to 65535, not " + port);
+            throw new IllegalArgumentException("port must be from 0 to 65535, not " + port);
         }
     }
 
     /**
-     * @throws IllegalArgumentException when {@code text} is not an address and a port
-     */
+ * Parses {@code host:port}, with an IPv6 address in brackets.
+ * @throws IllegalArgumentException if the text has another form
+ */
     public static HostPort parse(String text) {
         Matcher matcher = SYNTAX.matcher(text);
         if (!matcher.matches()) {

@@ -38,16 +38,20 @@ public final class Pem {
         try {
             return block("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
-            throw new PemException("a certificate that does not encode", e);
+            throw new PemException("cannot encode the certificate", e);
         }
     }
 
-    /** Returns a key in PKCS#8. */
+    /**
+ * Encodes a private key as PKCS#8.
+ */
     public static String of(PrivateKey key) {
         return block("PRIVATE KEY", key.getEncoded());
     }
 
-    /** Returns the certificates of a text, at least one; other blocks are skipped. */
+    /**
+ * Parses all certificates and skips other blocks. Fails if there is no certificate.
+ */
     public static List<X509Certificate> certificates(String where, String pem) {
         List<X509Certificate> found = new ArrayList<>();
         try (var reader = new PemReader(new StringReader(pem))) {
@@ -72,8 +76,8 @@ public final class Pem {
     }
 
     /**
-     * Returns the first unencrypted RSA, EC or Ed25519 key of a text, in PKCS#1, SEC 1 or PKCS#8.
-     */
+ * Parses the first unencrypted RSA, EC or Ed25519 key, in PKCS#1, SEC 1 or PKCS#8 format.
+ */
     public static PrivateKey privateKey(String where, String pem) {
         var converter =
                 new JcaPEMKeyConverter()
@@ -105,11 +109,13 @@ public final class Pem {
             trust.init(store);
             return trust;
         } catch (GeneralSecurityException | IOException e) {
-            throw new PemException(where + ": is not a usable authority", e);
+            throw new PemException(where + ": is not a usable certificate authority", e);
         }
     }
 
-    /** Returns a client context that trusts the authorities in a text, and no others. */
+    /**
+ * Returns a client TLS context that trusts only the given certificate authorities.
+ */
     public static SSLContext trusting(String where, String pem) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");

@@ -72,7 +72,9 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
         return chain.getFirst();
     }
 
-    /** Names the subject only, so that the key never gets into a log. */
+    /**
+ * Omits the private key, so that it cannot reach a log.
+ */
     @Override
     public String toString() {
         return "TlsIdentity[" + leaf().getSubjectX500Principal() + "]";

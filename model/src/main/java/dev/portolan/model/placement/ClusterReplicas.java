@@ -2,7 +2,9 @@ package dev.portolan.model.placement;
 
 import dev.portolan.model.cluster.ClusterName;
 
-/** Replicas in one cluster; 0 for an object without pods that goes there. */
+/**
+ * The number of a workload's replicas that are assigned to one member cluster. It is 0 for an object without pods, such as a ConfigMap.
+ */
 public record ClusterReplicas(ClusterName cluster, int replicas) {
     public ClusterReplicas {
         if (replicas < 0) {

@@ -10,17 +10,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything that a decision depends on beside the request, at one revision. Views that share the
- * list of members are decided on faster than others: a decider may remember what follows from it.
- *
- * @param basedOn the revision of the history that it shows
- * @param members their newest reports, in the order of their names
- * @param claims what placements hold on each member, in the same order; that of the workload in
- *     question included
- * @param services where the services of the federation run: replicas by cluster
- * @param callers where the workloads that call a service run: replicas by cluster
- * @param neighbours other workloads that the one in question is to be with or away from, in the
- *     order of their names; empty where no policy says such a thing
+ * An immutable snapshot of all member clusters (the fleet) at one revision. Together with the request, it is the scheduler's input. Views that share the same {@code members} list are scheduled faster, because the scheduler may cache data derived from it.
+ * @param basedOn the store revision of the snapshot
+ * @param members the member clusters, sorted by name
+ * @param claims the capacity that placements occupy on each member, in the same order; includes the workload being scheduled
+ * @param services the replicas of each service, by cluster
+ * @param callers the replicas of the workloads that call each service, by cluster
+ * @param neighbours the workloads that have an affinity or anti-affinity with the one being scheduled, sorted by name
  */
 public record FleetView(
         Revision basedOn,
@@ -37,7 +33,7 @@ public record FleetView(
         neighbours = List.copyOf(neighbours);
         if (members.size() != claims.size()) {
             throw new IllegalArgumentException(
-                    members.size() + " members and the claims of " + claims.size());
+                    "the fleet has " + members.size() + " members but reserved capacity for " + claims.size());
         }
     }
 }

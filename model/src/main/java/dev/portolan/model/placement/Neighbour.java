@@ -7,15 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Another placed workload that matters to the one in question: a term of its policy's (anti-)
- * affinity matches it, or the other way round.
- *
- * @param labels of the object itself
- * @param policy that placed it, as {@link Placement.Spec} has it
- * @param clusters where it has replicas
- * @param follows whether it must be where the one in question is, be it by way of others
- * @param repels what makes the places that it keeps the one in question away from, as {@code
- *     topologyKey} has it: its own required anti-affinity
+ * A placed workload that is linked to the workload being scheduled by an affinity or anti-affinity term of either one's policy.
+ * @param labels the labels of the workload object, not of its pods
+ * @param policy the policy that placed it, in the format of {@link Placement.Spec}
+ * @param clusters the clusters that have its replicas
+ * @param follows whether it has a required affinity to the workload being scheduled, directly or transitively
+ * @param repels the topology keys of its required anti-affinity terms that match the workload being scheduled
  */
 public record Neighbour(
         WorkloadRef workload,

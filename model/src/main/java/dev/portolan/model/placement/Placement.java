@@ -23,8 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A decision in force and what has become of it ({@code portolan.dev/v1alpha1 Placement}); written
- * by the system.
+ * The committed scheduling decision for one workload, and its status in each cluster ({@code portolan.dev/v1alpha1 Placement}). Portolan writes it.
  */
 public record Placement(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "Placement";
@@ -33,17 +32,16 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     public static final String HEALTHY = "Healthy";
 
     /**
-     * The decision.
-     *
-     * @param policy as {@link dev.portolan.model.policy.PlacementPolicy#display()} prints it
-     * @param replicas how many were asked for
-     * @param request of one pod: clusters' reservations are this times their replicas
-     * @param clusters in the order of their names
-     * @param dependencies carried to the same clusters
-     * @param basedOn the revision of the fleet that it was made on
-     * @param madeAt when; with {@code turn} it lets the decision be made once more
-     * @param turn how many decisions were made on that revision before it
-     */
+ * The scheduling decision.
+ * @param policy the policy, as {@link dev.portolan.model.policy.PlacementPolicy#display()} formats it
+ * @param replicas the desired number of replicas
+ * @param request the resource requests of one pod; a cluster's reservation is this times its replicas
+ * @param clusters the replica assignments, sorted by cluster name
+ * @param dependencies the objects that are propagated to the same clusters
+ * @param basedOn the store revision that the scheduler saw
+ * @param madeAt the time of the decision; with {@code turn}, it allows the decision to be replayed
+ * @param turn the number of earlier decisions that were based on the same revision
+ */
     public record Spec(
             Target workload,
             String policy,
@@ -63,7 +61,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             madeAt = madeAt == null ? Instant.EPOCH : madeAt;
         }
 
-        /** What this decision reserves on a cluster. */
+        /**
+ * Returns the resources that this decision reserves on a cluster.
+ */
         public ResourceVector reservedOn(ClusterName cluster) {
             return clusters.stream()
                     .filter(share -> share.cluster().equals(cluster))
@@ -74,12 +74,13 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     }
 
     /**
-     * The placed object, in the placement's namespace (or cluster-scoped, as the placement then
-     * is).
-     */
+ * A reference to the placed object. It is in the Placement's namespace, or both are cluster-scoped.
+ */
     public record Target(String apiVersion, String kind, String name) {}
 
-    /** A carried object, in the placement's namespace unless cluster-scoped. */
+    /**
+ * A reference to an object that is propagated with the workload. It is in the Placement's namespace unless it is cluster-scoped.
+ */
     public record Dependency(String group, String plural, String name) {
         public Dependency {
             group = group == null ? "" : group;
@@ -91,22 +92,17 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     }
 
     /**
-     * What has become of it.
-     *
-     * @param unplaced replicas that no cluster had room for
-     * @param verdicts what the decision says of the clusters that matter most, as {@link
-     *     Plan#foremost}; {@link PlacementReview} has those of all
-     * @param refusals how many clusters each filter refused, by the filter's name
-     * @param clusters what each cluster reports
-     * @param history the newest decisions first, at most {@link #HISTORY} of them
-     * @param nominated room that others make for replicas without a place, by cluster: it counts as
-     *     taken for everybody else
-     * @param preempted how many of the unplaced replicas have given way to others: unlike the rest
-     *     of them they do not run on where they were
-     * @param opinions of plug-ins, as they were when it was decided
-     * @param retainedVolumes for each cluster that holds the volumes of more replicas than it is
-     *     assigned now, the number of replicas with volumes
-     */
+ * The explanation and the observed state of a placement.
+ * @param unplaced the number of replicas that no cluster had capacity for
+ * @param verdicts the verdicts of {@link Plan#foremost}; {@link PlacementReview} recomputes them for all clusters
+ * @param refusals the number of clusters that each filter rejected, by filter name
+ * @param clusters the workload's status in each cluster
+ * @param history at most {@link #HISTORY} decisions, newest first
+ * @param nominated the unplaced replicas for which preemption is freeing capacity, by cluster; other workloads cannot use that capacity
+ * @param preempted the number of unplaced replicas that were preempted; unlike other unplaced replicas, they do not keep running in their previous cluster
+ * @param opinions the responses of placement plugins at the time of the decision
+ * @param retainedVolumes for each cluster that holds the volumes of more replicas than it is assigned now, the number of replicas with volumes
+ */
     public record Status(
             List<Condition> conditions,
             int unplaced,
@@ -138,7 +134,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             retainedVolumes = Json.listOrEmpty(retainedVolumes);
         }
 
-        /** Where nobody gives way to anybody and no plug-in was asked. */
+        /**
+ * Creates a status without preemption, plugin responses or retained volumes.
+ */
         public Status(
                 List<Condition> conditions,
                 int unplaced,
@@ -161,7 +159,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                     List.of());
         }
 
-        /** The same with all that a plan says of the clusters. */
+        /**
+ * Returns a copy with the verdicts replaced.
+ */
         public Status with(List<Verdict> all) {
             return new Status(
                     conditions,
@@ -179,16 +179,15 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     }
 
     /**
-     * What one cluster reports.
-     *
-     * @param applied the revision of the template that the cluster has; empty while it has none
-     * @param ready ready replicas
-     * @param observed what its pods use there
-     * @param message what keeps it from being applied or ready; empty where all is well
-     * @param pending pods that no node there takes
-     * @param pendingSince when the first of them was refused
-     * @param refusal present if the cluster refuses to create pods, or did so recently
-     */
+ * The workload's status in one cluster.
+ * @param applied the revision of the template that the cluster has applied; empty until it has one
+ * @param ready the number of ready replicas
+ * @param observed the resources that the workload's pods use there
+ * @param message the reason why the workload is not applied or not ready; otherwise empty
+ * @param pending the number of unschedulable pods
+ * @param pendingSince the time at which the first of them became unschedulable
+ * @param refusal present if the cluster refuses to create pods, or did so recently
+ */
     public record ClusterStatus(
             ClusterName cluster,
             Optional<Revision> applied,
@@ -198,7 +197,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             int pending,
             Optional<Instant> pendingSince,
             Optional<PodRefusal> refusal) {
-        /** After that long what is pending is placed anew. */
+        /**
+ * The time after which the replicas of unschedulable pods are rescheduled.
+ */
         public static final Duration PENDING_LIMIT = Duration.ofMinutes(5);
 
         public ClusterStatus {
@@ -209,7 +210,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             refusal = refusal == null ? Optional.empty() : refusal;
         }
 
-        /** Where no pod is pending. */
+        /**
+ * Creates a status without pending or refused pods.
+ */
         public ClusterStatus(
                 ClusterName cluster,
                 Optional<Revision> applied,
@@ -219,7 +222,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
             this(cluster, applied, ready, observed, message, 0, Optional.empty(), Optional.empty());
         }
 
-        /** When what is pending there is to be placed anew; empty where nothing is. */
+        /**
+ * Returns the time at which the pending pods are rescheduled; empty if there are none.
+ */
         public Optional<Instant> pendingUntil() {
             return pending == 0
                     ? Optional.empty()
@@ -227,7 +232,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
         }
     }
 
-    /** One decision of the past: when, where to, why. */
+    /**
+ * One entry in the history of scheduling decisions.
+ */
     public record Decision(Instant at, List<ClusterReplicas> clusters, String reason) {
         public Decision {
             clusters = Json.listOrEmpty(clusters);
@@ -235,8 +242,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
     }
 
     /**
-     * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
-     */
+ * Decodes a Placement object.
+ * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+ */
     public static Placement read(Document document) {
         return document.as(Placement.class, Placement::of);
     }
@@ -250,7 +258,9 @@ public record Placement(Namespace namespace, String name, Spec spec, Status stat
                 content.status() == null ? Status.EMPTY : content.status());
     }
 
-    /** The object as it is stored. */
+    /**
+ * The JSON structure of a stored Placement, so that it can be decoded in one pass.
+ */
     record Content(Metadata metadata, @Nullable Spec spec, @Nullable Status status) {
         Content {
             metadata = metadata == null ? new Metadata("", "") : metadata;

@@ -3,9 +3,9 @@ package dev.portolan.model.placement;
 import java.time.Instant;
 
 /**
- * Decides where a workload goes. Pure: the same input gives the same plan; no I/O, no clock, no
- * chance. Never throws for input that the model allows; a workload that fits nowhere gets a plan
- * with no clusters and the reasons.
+ * The scheduling algorithm, which chooses the member clusters for one workload.
+ * 
+ * <p>It is a pure function without I/O, clock or randomness. It never throws for valid input: a workload that fits nowhere gets a plan with no clusters and an explanation.
  */
 @FunctionalInterface
 public interface PlacementDecider {

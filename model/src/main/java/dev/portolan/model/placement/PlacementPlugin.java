@@ -8,19 +8,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A program outside of Portolan that has a say in placing ({@code portolan.dev/v1alpha1
- * PlacementPlugin}); it serves {@code portolan.plugin.v1.PlacementPlugin} over gRPC. Policies name
- * it where they want it asked.
+ * The registration of an external gRPC service that filters and scores clusters, like a Kubernetes scheduler extender ({@code portolan.dev/v1alpha1 PlacementPlugin}). The service implements {@code portolan.plugin.v1.PlacementPlugin}, and policies enable it by name.
  */
 public record PlacementPlugin(String name, Spec spec) {
     public static final String KIND = "PlacementPlugin";
 
     /**
-     * @param address {@code host:port}
-     * @param caCertificate PEM of whoever signed its certificate; without one it is spoken to in
-     *     plain text
-     * @param timeout after which a decision is made without its answer
-     */
+ * The plugin's connection settings.
+ * @param address {@code host:port}
+ * @param caCertificate the PEM certificate of the CA that signed the plugin's certificate; empty to connect without TLS
+ * @param timeout the time after which scheduling proceeds without a response
+ */
     public record Spec(String address, Optional<String> caCertificate, Duration timeout) {
         private static final Duration TIMEOUT = Duration.ofSeconds(1);
         private static final Duration LONGEST = Duration.ofSeconds(10);
@@ -28,7 +26,7 @@ public record PlacementPlugin(String name, Spec spec) {
         public Spec {
             if (address == null || !address.matches("[^\\s/:]+:\\d{1,5}")) {
                 throw new IllegalArgumentException(
-                        "address must be host:port, as scores.example.org:9000, not " + address);
+                        "address must be host:port, such as scores.example.org:9000, not " + address);
             }
             caCertificate = caCertificate == null ? Optional.empty() : caCertificate;
             timeout = timeout == null ? TIMEOUT : timeout;
@@ -40,8 +38,9 @@ public record PlacementPlugin(String name, Spec spec) {
     }
 
     /**
-     * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
-     */
+ * Decodes a PlacementPlugin object.
+ * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+ */
     public static PlacementPlugin read(Document document) {
         return new PlacementPlugin(document.name(), document.read(Spec.class, "spec"));
     }

@@ -3,16 +3,15 @@ package dev.portolan.model.placement;
 import dev.portolan.model.resource.Document;
 
 /**
- * Says where a manifest would go, without writing anything. Blocking; safe for use by many threads.
+ * A dry run of the scheduler for one manifest. It writes nothing. Blocking and thread-safe.
  */
 @FunctionalInterface
 public interface PlacementPreview {
     /**
-     * Decides on a manifest as if it were stored now.
-     *
-     * @throws dev.portolan.model.resource.DocumentException when the manifest cannot be read
-     * @throws dev.portolan.model.resource.StoreException when the fleet cannot be read
-     */
+ * Schedules a manifest as if it had just been stored.
+ * @throws dev.portolan.model.resource.DocumentException if the manifest is invalid
+ * @throws dev.portolan.model.resource.StoreException if the state of the clusters cannot be read
+ */
     Answer preview(Document manifest);
 
     sealed interface Answer {}
@@ -20,6 +19,8 @@ public interface PlacementPreview {
     /** The plan that would be committed. */
     record Planned(Plan plan) implements Answer {}
 
-    /** No policy selects it: it would go nowhere. */
+    /**
+ * No policy selects the manifest, so it would not be propagated.
+ */
     record NotSelected(String message) implements Answer {}
 }

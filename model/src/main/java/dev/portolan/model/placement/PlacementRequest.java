@@ -14,15 +14,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One workload to decide on.
- *
- * @param current where it is now, if it has been placed
- * @param volumes copies of its protected volumes; empty where nothing protects them. While a copy
- *     is primary, the workload can run nowhere else.
- * @param quotas the limits of its namespace; empty where there are none
- * @param opinions of the plug-ins that its policy names
- * @param yielded what others that run on a cluster would give up for it, as if they had
- * @param claims the clusters that hold its PersistentVolumeClaims
+ * The scheduler's input for one workload.
+ * @param current the existing placement, if there is one
+ * @param volumes the copies of the workload's replicated volumes; empty if they are not protected. While a copy is primary, the workload can run only in its cluster
+ * @param quotas the quota limits of the workload's namespace
+ * @param opinions the responses of the plugins that the policy enables
+ * @param yielded the capacity that preempting other workloads would free, by cluster; the scheduler treats it as free
+ * @param claims the clusters that hold the workload's PersistentVolumeClaims
  * @param permission the clusters that the policy's author may use
  */
 public record PlacementRequest(
@@ -42,7 +40,9 @@ public record PlacementRequest(
         yielded = Map.copyOf(yielded);
     }
 
-    /** A request on which no plug-in is asked and for which nobody gives way. */
+    /**
+ * Creates a request without plugins, preemption, known volume claims or RBAC restrictions.
+ */
     public PlacementRequest(
             Workload workload,
             PlacementPolicy policy,
@@ -61,7 +61,9 @@ public record PlacementRequest(
                 PlacePermission.EVERYWHERE);
     }
 
-    /** A request in a namespace without quotas. */
+    /**
+ * Creates a request for a namespace without quotas.
+ */
     public PlacementRequest(
             Workload workload,
             PlacementPolicy policy,
@@ -90,9 +92,8 @@ public record PlacementRequest(
     }
 
     /**
-     * Under other rules, claims left behind by a permitted move could pull the workload back to
-     * stale data.
-     */
+ * Returns true if the policy may divide replicas among more clusters than this. Under other policies, claims left behind by a permitted move could pull the workload back to stale data.
+ */
     private boolean dividesAmongMoreThan(int clusters) {
         ReplicaRule rule = policy.spec().replicas();
         return rule.mode() == ReplicaRule.Mode.Divide

@@ -3,15 +3,13 @@ package dev.portolan.model.placement;
 import java.util.Optional;
 
 /**
- * Says why something was placed as it was: the decision is made once more, on the fleet as it was
- * then. Blocking; writes nothing; safe for use by many threads.
+ * Explains a placement by replaying the scheduling decision on the cluster state of that time. It writes nothing. Blocking and thread-safe.
  */
 @FunctionalInterface
 public interface PlacementReview {
     /**
-     * @param placement as it was stored, now or earlier
-     * @return the plan behind it, with a verdict on every cluster; empty where the history does not
-     *     reach back to it any more
-     */
+ * Recomputes the plan of a current or past placement.
+ * @return the plan, with a verdict for every cluster; empty if the store's history no longer includes its revision
+ */
     Optional<Plan> review(Placement placement);
 }

@@ -11,21 +11,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A decision that is not yet in force.
- *
- * @param basedOn the revision of the fleet that it was made on
- * @param clusters where it goes, in the order of the clusters' names; empty where it fits nowhere
- * @param unplaced replicas that no cluster had room for
- * @param broken by how much the rules of its policy on spread and division are not kept for want of
- *     room; 0 where they are
- * @param cramped whether more room anywhere may better it though nothing is unplaced: replicas are
- *     where they are to leave, or a cluster that is to have them too is full
- * @param verdicts one for every cluster of the fleet, in the order of their names; perhaps put in
- *     words only when they are read, as the foremost ones
- * @param foremost the verdicts on the clusters that matter most: those with the most replicas, and
- *     the best of those that were not needed
- * @param refusals how many clusters each filter refused, by the filter's name
- * @param reason the decision in one sentence
+ * The scheduler's decision for one workload, before it is committed as a Placement.
+ * @param basedOn the store revision that the scheduler saw
+ * @param clusters the replica assignments, sorted by cluster name; empty if the workload fits nowhere
+ * @param unplaced the number of replicas that no cluster had capacity for
+ * @param broken the extent to which a lack of capacity violates the policy's spread and division rules; 0 if they are met
+ * @param cramped whether more capacity could improve the plan even with all replicas placed: some remain on a cluster that they should leave, or a cluster that should also run them is full
+ * @param verdicts one verdict for every cluster, sorted by name; may be computed lazily
+ * @param foremost the verdicts for the clusters with the most replicas and for the best unused clusters; may be computed lazily
+ * @param refusals the number of clusters that each filter rejected, by filter name
+ * @param reason a one-sentence summary of the decision
  */
 public record Plan(
         Workload workload,
@@ -47,7 +42,9 @@ public record Plan(
         refusals = Collections.unmodifiableMap(new TreeMap<>(refusals));
     }
 
-    /** The same, but none of it happens. */
+    /**
+ * Returns a copy that places no replicas, with {@code cause} as its reason.
+ */
     public Plan heldBack(String why) {
         return new Plan(
                 workload,
@@ -63,7 +60,6 @@ public record Plan(
                 why);
     }
 
-    /** The same with more to say about it. */
     public Plan adding(String more) {
         return new Plan(
                 workload,

@@ -12,27 +12,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts a decision in force by one entry of the log. What it is checked against is the state at that
- * entry: reservation totals, quotas and revisions only, never the scheduler (DESIGN rule 3).
- * Blocking; safe for use by many threads.
+ * Commits a scheduling decision as one entry of the replicated log. Applying the entry rechecks reserved capacity, quotas and revisions, so concurrent schedulers cannot overcommit a cluster. It never reruns the scheduler. Blocking and thread-safe.
  */
 public interface PlanCommitter {
     /**
-     * Commits or refuses; nothing is half-applied.
-     *
-     * @throws dev.portolan.model.resource.StoreException when there was no outcome
-     */
+ * Commits or rejects a decision atomically.
+ * @throws dev.portolan.model.resource.StoreException if the store is unavailable or the outcome is unknown
+ */
     Outcome commit(Commit commit);
 
     /**
-     * A decision to be committed.
-     *
-     * @param placement the whole Placement object to be written
-     * @param expected the revision that it replaces; empty where it must not exist yet
-     * @param workload the placed object, and the revision of it that was decided on
-     * @param term of the leader that decided; a lower one than the state machine has seen is
-     *     refused
-     */
+ * A request to commit one decision.
+ * @param placement the complete Placement object to write
+ * @param expected the revision of the Placement to replace; empty if it must not exist yet
+ * @param workload the key of the placed object
+ * @param workloadRevision the revision of that object which the scheduler saw
+ * @param term the deciding leader's Raft term; the state machine rejects a term lower than one that it has seen
+ */
     record Commit(
             ResourceKey key,
             Document placement,
@@ -43,10 +39,14 @@ public interface PlanCommitter {
 
     sealed interface Outcome {}
 
-    /** In force. */
+    /**
+ * The Placement was written at this revision.
+ */
     record Committed(Revision revision) implements Outcome {}
 
-    /** Capacity has gone since; decide again. */
+    /**
+ * The capacity is no longer free, so the workload must be scheduled again.
+ */
     record Refused(List<Shortage> shortages) implements Outcome {
         public Refused {
             shortages = List.copyOf(shortages);
@@ -54,18 +54,21 @@ public interface PlanCommitter {
     }
 
     /**
-     * Quotas of the namespace have no room for what the plan adds; decide again. One refusal for
-     * each limit.
-     */
+ * The plan would exceed the namespace's quotas, so the workload must be scheduled again. Lists one violation for each limit.
+ */
     record OverQuota(List<Excess> excesses) implements Outcome {
         public OverQuota {
             excesses = List.copyOf(excesses);
         }
     }
 
-    /** What a plan asked for where a limit holds. */
+    /**
+ * A quota limit, and the resources that the plan requested in its scope.
+ */
     record Excess(QuotaLimit limit, ResourceVector asked) {
-        /** {@code quota compute of namespace shop: 12 of 16 cpu used by others, 6 asked for}. */
+        /**
+ * Returns a message such as {@code quota compute of namespace shop: 12 of 16 cpu used by others, 6 asked for}.
+ */
         @Override
         public String toString() {
             return limit.refusal(asked);
@@ -73,12 +76,13 @@ public interface PlanCommitter {
     }
 
     /**
-     * The placement, the workload or a cluster has changed or gone since, or the term is over; look
-     * again.
-     */
+ * The Placement, the workload or a cluster was changed or deleted, or the term has ended. The caller must read the state again.
+ */
     record Stale(String what) implements Outcome {}
 
-    /** Where a plan asked for more than is free. */
+    /**
+ * A resource of which the plan requested more than a cluster has free.
+ */
     record Shortage(
             ClusterName cluster, String resource, ResourceVector asked, ResourceVector free) {}
 }

@@ -7,17 +7,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Asks plug-ins. Blocks no longer than the plug-in's timeout and never throws: a fault is in the
- * opinion. Safe for use by many threads.
+ * The client for external placement plugins. A call blocks for at most the plugin's timeout and never throws: failures are reported in the response. Thread-safe.
  */
 @FunctionalInterface
 public interface PluginCaller {
     PluginOpinion ask(
             PlacementPlugin plugin, Document manifest, List<MemberCluster> clusters, Instant now);
 
-    /** For loops that have nobody to ask. */
+    /**
+ * Returns a client that reports every plugin as unavailable.
+ */
     static PluginCaller none() {
         return (plugin, manifest, clusters, now) ->
-                PluginOpinion.none(plugin.name(), now, "nobody can be asked here");
+                PluginOpinion.none(plugin.name(), now, "placement plugins are not available here");
     }
 }

@@ -9,12 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a plug-in has said about one workload on the clusters.
- *
- * @param plugin its name
- * @param at when it said so
- * @param clusters those that it has said something about
- * @param fault why there is no newer answer; empty where there is
+ * A placement plugin's scores and rejections for one workload, as stored in {@code Placement.status.opinions}.
+ * @param plugin the name of the PlacementPlugin
+ * @param at the time of the response
+ * @param clusters the clusters that the plugin scored or rejected
+ * @param fault the error of the latest call; empty if it succeeded
  */
 public record PluginOpinion(String plugin, Instant at, List<Judgement> clusters, String fault) {
     public PluginOpinion {
@@ -23,9 +22,10 @@ public record PluginOpinion(String plugin, Instant at, List<Judgement> clusters,
     }
 
     /**
-     * @param score 0, worst, to 100, best
-     * @param refusal why nothing new may be placed there; empty where it may
-     */
+ * The plugin's result for one cluster.
+ * @param score 0 (worst) to 100 (best)
+ * @param refusal the reason why the cluster must get no new replicas; empty if it may get them
+ */
     public record Judgement(ClusterName cluster, double score, String refusal) {
         private static final int MAX_REFUSAL_CHARACTERS = 256;
 
@@ -34,12 +34,14 @@ public record PluginOpinion(String plugin, Instant at, List<Judgement> clusters,
                     refusal == null ? "" : MessageText.abbreviate(refusal, MAX_REFUSAL_CHARACTERS);
             if (!(score >= 0 && score <= 100)) {
                 throw new IllegalArgumentException(
-                        "a score is 0 to 100, but for " + cluster + " it is " + score);
+                        "the score for " + cluster + " must be from 0 to 100, but is " + score);
             }
         }
     }
 
-    /** Nobody could be asked. */
+    /**
+ * Returns a response without scores for a failed call.
+ */
     public static PluginOpinion none(String plugin, Instant at, String fault) {
         return new PluginOpinion(plugin, at, List.of(), fault);
     }

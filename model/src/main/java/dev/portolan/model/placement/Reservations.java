@@ -8,24 +8,29 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What some placements reserve, on all clusters together and on each, as quotas count it. Mutable
- * and for one thread.
+ * Running totals of the resources that placements reserve, overall and per cluster, for quota accounting. Not thread-safe.
  */
 public final class Reservations {
     private final Map<ClusterName, ResourceVector> on = new HashMap<>();
     private ResourceVector inAll = ResourceVector.ZERO;
 
-    /** Adds what a placement reserves. */
+    /**
+ * Adds a placement's reservations.
+ */
     public void add(Placement placement) {
         add(placement, placement.spec().request());
     }
 
-    /** Adds what a placement would reserve if each of its pods requested {@code pod}. */
+    /**
+ * Adds the reservations that a placement would have if each pod requested {@code podRequest}.
+ */
     public void add(Placement placement, ResourceVector pod) {
         add(placement, pod, 1);
     }
 
-    /** Takes back what was added for a placement. */
+    /**
+ * Subtracts a placement's reservations.
+ */
     public void remove(Placement placement) {
         add(placement, placement.spec().request(), -1);
     }
@@ -46,7 +51,9 @@ public final class Reservations {
         return on.getOrDefault(cluster, ResourceVector.ZERO);
     }
 
-    /** For the limits of a quota. */
+    /**
+ * Returns the totals in the form that quota checks use.
+ */
     public QuotaLimit.Reserved reserved() {
         return new QuotaLimit.Reserved(inAll, this::on);
     }

@@ -9,14 +9,13 @@ import dev.portolan.model.resource.MessageText;
 import java.util.List;
 
 /**
- * What a decision says of one cluster.
- *
- * @param replicas how many it got
- * @param fits how many it could take; -1 where a filter refused it before that was counted
- * @param total the weighted sum of its scores, 0 to 100; 0 where refused
- * @param scores each score with its unit; empty where refused
- * @param refusedBy the filter that refused it; empty where none did
- * @param reason a sentence for the manifest's author: why it was refused, or why it got what it got
+ * The scheduler's filter and score results for one cluster, which explain a placement to the user.
+ * @param replicas the number of replicas assigned to the cluster
+ * @param fits the number of replicas that would fit; -1 if a filter rejected the cluster before they were counted
+ * @param total the weighted sum of the scores, 0 to 100; 0 if rejected
+ * @param scores the individual scores; empty if rejected
+ * @param refusedBy the name of the filter that rejected the cluster; otherwise empty
+ * @param reason a sentence that explains the rejection or the assignment
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record Verdict(
@@ -27,7 +26,9 @@ public record Verdict(
         List<Score> scores,
         String refusedBy,
         String reason) {
-    /** The {@code refusedBy} of a cluster that lacks the kind. */
+    /**
+ * The {@code refusedBy} of a cluster that does not serve the workload's kind.
+ */
     public static final String KIND_NOT_SERVED = "api";
 
     /** The {@code refusedBy} of a cluster that the policy's author may not use. */
@@ -39,7 +40,9 @@ public record Verdict(
         reason = reason == null ? "" : MessageText.abbreviate(reason);
     }
 
-    /** What would have been placed here is not. */
+    /**
+ * Returns the verdict with its assigned replicas withdrawn.
+ */
     Verdict heldBack(String why) {
         return replicas == 0
                 ? this
@@ -47,12 +50,11 @@ public record Verdict(
     }
 
     /**
-     * One score.
-     *
-     * @param value 0 (worst) to 100 (best)
-     * @param weight how much it counts
-     * @param detail the measured number behind it with its unit: {@code 11.3 ms to eu-west-1}
-     */
+ * The cluster's score on one criterion.
+ * @param value 0 (worst) to 100 (best)
+ * @param weight the weight of the score in the total
+ * @param detail the underlying measurement with its unit: {@code 11.3 ms to eu-west-1}
+ */
     @JsonInclude(JsonInclude.Include.ALWAYS)
     public record Score(String name, double value, double weight, String detail) {}
 }

@@ -6,12 +6,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where a copy of a workload's protected volumes is.
- *
- * @param primary whether the writer's copy is here
- * @param lag how far a replica is behind the primary; empty while that is unknown
- * @param verified whether the replica's newest generation has been verified
- * @param rpo the lag that its policy aims at
+ * The location and freshness of one copy of a workload's replicated volumes, as input for the scheduler.
+ * @param primary whether this is the writable copy
+ * @param lag the replication lag behind the primary; empty if unknown
+ * @param verified whether the copy's latest snapshot has been verified
+ * @param rpo the recovery point objective of the ReplicationPolicy
  */
 public record VolumePlace(
         ClusterName cluster,

@@ -9,45 +9,51 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.util.List;
 
 /**
- * Says what would become of the placements if something changed; writes nothing. Blocking; safe for
- * use by many threads.
+ * A what-if analysis that predicts how placements would change after hypothetical events. It writes nothing. Blocking and thread-safe.
  */
 @FunctionalInterface
 public interface WhatIf {
     /**
-     * Supposes all of it at once.
-     *
-     * @throws IllegalArgumentException when there is no such cluster or workload, or one already
-     */
+ * Simulates all the events together.
+ * @throws IllegalArgumentException if a cluster or workload does not exist, or a joining cluster already exists
+ */
     Outcome suppose(List<Supposition> suppositions);
 
-    /** Something that could happen. */
+    /**
+ * A hypothetical event.
+ */
     sealed interface Supposition {}
 
     /**
-     * A cluster is gone with what ran there, for longer than anybody tolerates. Protected volumes
-     * go on from the copy that lags least.
-     */
+ * A cluster and its pods are lost for longer than any toleration. Protected volumes fail over to the copy with the lowest lag.
+ */
     record Lost(ClusterName cluster) implements Supposition {}
 
-    /** All work leaves a cluster that still answers, as far as it fits elsewhere. */
+    /**
+ * A reachable cluster is drained of all workloads that fit elsewhere.
+ */
     record Drained(ClusterName cluster) implements Supposition {}
 
-    /** A cluster joins, with the capacity that the status of its MemberCluster names. */
+    /**
+ * A cluster joins, with the capacity given in the status of its MemberCluster.
+ */
     record Joined(Document member) implements Supposition {}
 
-    /** An object is there, or is changed to be so. */
+    /**
+ * An object is created or updated.
+ */
     record Applied(ResourceKey key, Document object) implements Supposition {}
 
-    /** A workload has so many replicas. */
+    /**
+ * A workload is scaled to this number of replicas.
+ */
     record Scaled(WorkloadRef workload, int replicas) implements Supposition {}
 
     /**
-     * What would follow.
-     *
-     * @param basedOn the revision that it was supposed of
-     * @param changes only what would be different, in the order of the workloads
-     */
+ * The predicted result.
+ * @param basedOn the store revision from which the simulation started
+ * @param changes the placements that would change, sorted by workload
+ */
     record Outcome(Revision basedOn, List<Change> changes) {
         public Outcome {
             changes = List.copyOf(changes);
@@ -55,11 +61,10 @@ public interface WhatIf {
     }
 
     /**
-     * One workload that would be placed otherwise.
-     *
-     * @param unplaced replicas that would find no place
-     * @param reason the decision in one sentence
-     */
+ * The predicted change to one workload's placement.
+ * @param unplaced the number of replicas that would fit nowhere
+ * @param reason a one-sentence summary of the decision
+ */
     record Change(
             WorkloadRef workload,
             List<ClusterReplicas> before,

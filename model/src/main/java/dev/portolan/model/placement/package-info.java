@@ -1,6 +1,5 @@
 /**
- * Decisions: the fleet as a decider sees it, the plan it returns with reasons for every cluster,
- * and how a plan is committed.
+ * The scheduler's inputs and outputs: the view of all member clusters (the fleet), placement requests, plans with a verdict for each cluster, and the interfaces that compute, preview and commit plans.
  */
 @NullMarked
 package dev.portolan.model.placement;

@@ -10,10 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which clusters a policy allows: all conditions must hold; one that is empty does.
- *
- * @param fieldSelector over {@code provider}, {@code region} and {@code zone}
- * @param celExpressions of which each must hold
+ * A selector of member clusters in a policy or quota. A cluster must meet all conditions, and an empty condition matches every cluster.
+ * @param fieldSelector a selector over the fields {@code provider}, {@code region} and {@code zone}
+ * @param celExpressions CEL conditions that must all be true
  */
 public record ClusterAffinity(
         List<ClusterName> clusterNames,
@@ -32,7 +31,9 @@ public record ClusterAffinity(
         celExpressions = Json.listOrEmpty(celExpressions);
     }
 
-    /** Without expressions. */
+    /**
+ * Creates an affinity without CEL expressions.
+ */
     public ClusterAffinity(
             List<ClusterName> clusterNames,
             List<ClusterName> exclude,
@@ -41,7 +42,9 @@ public record ClusterAffinity(
         this(clusterNames, exclude, labelSelector, fieldSelector, List.of());
     }
 
-    /** Whether a cluster meets every condition. */
+    /**
+ * Returns true if the cluster meets every condition.
+ */
     public boolean allows(MemberCluster member) {
         return (clusterNames.isEmpty() || clusterNames.contains(member.name()))
                 && !exclude.contains(member.name())
@@ -51,9 +54,8 @@ public record ClusterAffinity(
     }
 
     /**
-     * A member of several zones has each of them: one that is wanted is enough, one that is not
-     * wanted too much.
-     */
+ * Evaluates the field selector. In a multi-zone cluster, a positive requirement must hold for any zone, and a negative one for all zones.
+ */
     private static boolean matchesFields(LabelSelector selector, MemberCluster member) {
         List<Map<String, String>> views = fieldViews(member);
         return selector.matchLabels().entrySet().stream()

@@ -1,10 +1,8 @@
 package dev.portolan.model.policy;
 
 /**
- * Clusters that are filled before those of the next group, and emptied after them: on-premises
- * first, the cloud for what does not fit.
- *
- * @param name for people
+ * One tier in a policy's ordered list of clusters. A group is filled before the next one and emptied after it, for example to use on-premises clusters first and overflow to the cloud.
+ * @param name a display name
  */
 public record ClusterGroup(String name, ClusterAffinity clusterAffinity) {
     public ClusterGroup {

@@ -27,10 +27,14 @@ final class ExpressionCost {
     private static final int CLUSTER_FIELDS = 8;
     private static final Pattern REPETITION = Pattern.compile("(\\)|\\\\E)?\\{(?:\\d+,)?(\\d+),?}");
 
-    /** Case folding beyond ASCII is costly in RE2/J, and labels and names are ASCII. */
+    /**
+ * Detects patterns with non-ASCII characters or classes. Their case folding is costly in RE2/J, and labels and names are ASCII.
+ */
     private static final Pattern BEYOND_ASCII = Pattern.compile("[^\\x00-\\x7f]|\\\\(x\\{|[pP])");
 
-    /** The most entries of any list or map of a cluster, and the length of its longest string. */
+    /**
+ * The size of a cluster's largest list or map, and the length of its longest string.
+ */
     record InputSize(int entries, int characters) {
         static final InputSize TYPICAL = new InputSize(16, 64);
     }
@@ -185,7 +189,9 @@ final class ExpressionCost {
         };
     }
 
-    /** The standard macros add at most one element to their result in each iteration. */
+    /**
+ * Estimates a macro's loop. The standard macros add at most one element to their result in each iteration.
+ */
     private Size comprehension(
             CelExpr.CelComprehension loop, Map<String, Size> scope, double times) {
         Size range = visit(loop.iterRange(), scope, times);
@@ -197,7 +203,9 @@ final class ExpressionCost {
         return step.nested() == null ? Size.SCALAR : new Size(range.length(), step.nested());
     }
 
-    /** RE2 unrolls counted repetitions, so those of groups may multiply. */
+    /**
+ * Estimates the size of a compiled regular expression. RE2 unrolls counted repetitions, so repeated groups multiply it.
+ */
     private static double programSize(CelExpr pattern) {
         if (pattern.getKind() != CelExpr.ExprKind.Kind.CONSTANT
                 || pattern.constant().getKind() != CelConstant.Kind.STRING_VALUE

@@ -10,23 +10,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The most of one resource, as a Kubernetes ResourceQuota has it in {@code spec.hard}: {@code
- * requests.cpu: "16"}. What pods request is counted, so that {@code cpu} and {@code requests.cpu}
- * are the same.
- *
- * @param name as it is written
- * @param amount cpu in thousandths
+ * The quota for one resource, written as in {@code spec.hard} of a Kubernetes ResourceQuota: {@code requests.cpu: "16"}. Only pod requests are counted, so {@code cpu} and {@code requests.cpu} are equivalent.
+ * @param name the key as the user wrote it
+ * @param amount the limit, in millicores for CPU and otherwise in whole units
  * @see <a href="https://kubernetes.io/docs/concepts/policy/resource-quotas/">Resource Quotas</a>
  */
 public record HardLimit(String name, long amount) {
     private static final String REQUESTS = "requests.";
 
     /**
-     * Reads limits, in the order of their names.
-     *
-     * @throws IllegalArgumentException naming the resource that is not counted, or whose amount is
-     *     none
-     */
+ * Parses limits and sorts them by name.
+ * @throws IllegalArgumentException if a resource is unsupported or its amount is invalid
+ */
     public static List<HardLimit> parse(Map<String, String> hard) {
         List<HardLimit> limits = new ArrayList<>();
         new TreeMap<>(hard)
@@ -38,10 +33,7 @@ public record HardLimit(String name, long amount) {
         String resource = resource(name);
         if (!isCounted(resource) || name.equals(REQUESTS + "pods")) {
             throw new IllegalArgumentException(
-                    name
-                            + " is not counted: there are pods, requests.cpu, requests.memory,"
-                            + " requests.ephemeral-storage, and extended resources as"
-                            + " requests.nvidia.com/gpu");
+                    name + " is not supported: use pods, requests.cpu, requests.memory, requests.ephemeral-storage, or an extended resource such as requests.nvidia.com/gpu");
         }
         long amount = ResourceVector.parse(Map.of(resource, text)).amount(resource);
         if (amount < 0) {
@@ -57,7 +49,9 @@ public record HardLimit(String name, long amount) {
         };
     }
 
-    /** A name with a domain, that is none of what else a ResourceQuota can count. */
+    /**
+ * Returns true for an extended resource: a domain-qualified name that is not one of ResourceQuota's keys for object counts, limits or storage classes.
+ */
     private static boolean isExtended(String resource) {
         return resource.indexOf('/') > 0
                 && !resource.startsWith("count/")
@@ -69,27 +63,32 @@ public record HardLimit(String name, long amount) {
         return name.startsWith(REQUESTS) ? name.substring(REQUESTS.length()) : name;
     }
 
-    /** What is used of each limit, by the names of the limits. */
+    /**
+ * Returns the used quantity for each key of {@code hard}.
+ */
     static Map<String, String> used(Map<String, String> hard, ResourceVector used) {
         Map<String, String> amounts = new TreeMap<>();
         hard.keySet().forEach(name -> amounts.put(name, used.display(resource(name))));
         return amounts;
     }
 
-    /** As pods request it: {@code cpu}. */
+    /**
+ * Returns the resource name without the prefix {@code requests.}, such as {@code cpu}.
+ */
     public String resource() {
         return resource(name);
     }
 
     /**
-     * Whether pods have to say how much they request: without it a limit would not hold them at
-     * all. So it is in Kubernetes.
-     */
+ * Returns true if pods must declare a request for this resource, as in Kubernetes. Otherwise they would bypass the limit.
+ */
     boolean isRequired() {
         return resource().equals("cpu") || resource().equals("memory");
     }
 
-    /** An amount of this resource as people write it: {@code 250m}, {@code 4Gi}. */
+    /**
+ * Formats an amount of this resource as a quantity, such as {@code 250m} or {@code 4Gi}.
+ */
     String display(long value) {
         return switch (resource()) {
             case "cpu" -> new Millicores(value).toString();

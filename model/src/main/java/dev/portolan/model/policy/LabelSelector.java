@@ -16,7 +16,9 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
         matchExpressions = Json.listOrEmpty(matchExpressions);
     }
 
-    /** One expression over a key. */
+    /**
+ * One entry of {@code matchExpressions}.
+ */
     public record Requirement(String key, Operator operator, List<String> values) {
         public Requirement {
             values = Json.listOrEmpty(values);
@@ -55,7 +57,9 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
                 && matchExpressions.stream().allMatch(requirement -> requirement.matches(labels));
     }
 
-    /** {@code app=db, tier In [web, api]}; empty where it matches everything. */
+    /**
+ * Returns the selector for messages, such as {@code app=db, tier In [web, api]}; empty if it matches everything.
+ */
     public String display() {
         Stream<String> equalities =
                 matchLabels.entrySet().stream()

@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the users are and how far work may be from them.
- *
- * @param clients shares of the traffic by where it comes from; they count in proportion
- * @param maximumMillis a cluster whose share-weighted round trip to the clients is longer is
- *     refused
+ * The part of a placement policy that locates the workload's clients and limits the latency to them.
+ * @param clients the sources of traffic, with their relative shares
+ * @param maximumMillis the highest round-trip time to the clients, weighted by share, that a cluster may have
  */
 public record LatencyRule(List<Client> clients, Optional<Double> maximumMillis) {
     public static final LatencyRule NONE = new LatencyRule(List.of(), Optional.empty());
 
-    /** Traffic that enters at a member, or near the members of a region. */
+    /**
+ * A source of traffic, located at one member cluster or near the members of a region.
+ */
     public record Client(Optional<ClusterName> cluster, Optional<String> region, double share) {
         public Client {
             cluster = cluster == null ? Optional.empty() : cluster;
             region = region == null ? Optional.empty() : region;
             if (cluster.isPresent() == region.isPresent()) {
                 throw new IllegalArgumentException(
-                        "a latency client names either a cluster or a region");
+                        "a latency client needs exactly one of cluster and region");
             }
             if (!(share > 0 && share < Double.MAX_VALUE)) {
                 throw new IllegalArgumentException(

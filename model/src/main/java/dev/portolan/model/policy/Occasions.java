@@ -3,13 +3,9 @@ package dev.portolan.model.policy;
 import java.util.Optional;
 
 /**
- * When workloads that have all their replicas are looked at again, though neither they nor their
- * policy have changed. What a cluster that stops answering means to them is said by the policy's
- * tolerations.
- *
- * @param clusterJoins a cluster is new, or answers again; yes where it is empty
- * @param clusterChanges a cluster has other labels, taints, capacity or distances; yes where it is
- *     empty
+ * The cluster events that make the scheduler reconsider a fully placed, unchanged workload (a policy's {@code spec.decideAgain}). Tolerations, not these triggers, govern unreachable clusters.
+ * @param clusterJoins whether to reschedule when a cluster joins or recovers; true by default
+ * @param clusterChanges whether to reschedule when a cluster's labels, taints, capacity or latencies change; true by default
  */
 public record Occasions(Optional<Boolean> clusterJoins, Optional<Boolean> clusterChanges) {
     public static final Occasions ALL = new Occasions(Optional.empty(), Optional.empty());

@@ -12,27 +12,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What somebody asked for ({@code PlacementPolicy}, {@code ClusterPlacementPolicy}).
- *
- * @param namespace of the policy; a namespaced policy acts on objects of its own namespace only
+ * A user's rules for propagating objects to member clusters and dividing their replicas: a {@code PlacementPolicy} or a {@code ClusterPlacementPolicy}.
+ * @param namespace {@link Namespace#NONE} for a ClusterPlacementPolicy; a namespaced policy selects only objects in its own namespace
  */
 public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
     public static final String KIND = "PlacementPolicy";
     public static final String CLUSTER_KIND = "ClusterPlacementPolicy";
 
     /**
-     * @param priority among policies that select the same object: the highest wins, then the first
-     *     by name
-     * @param clusterGroups of the clusters that {@code clusterAffinity} allows, in which order they
-     *     are filled; those in no group are not used; empty for all at once
-     * @param spread from the outside in; instead of the clusters that {@code replicas} counts
-     * @param workloadAffinity other workloads to be with
-     * @param workloadAntiAffinity other workloads to be away from; what is required here holds for
-     *     them as well, they are not placed beside a workload of this policy
-     * @param plugins programs that are asked first
-     * @param decideAgain when what is placed is looked at again
-     * @param volumeAffinity whether replicas may start away from their persistent volumes
-     */
+ * The rules of a policy.
+ * @param priority the precedence among policies that select the same object: the highest wins, then the first by name
+ * @param clusterGroups the order in which the allowed clusters are filled; clusters in no group are not used. Empty to use all clusters at once
+ * @param spread topology spread rules, outermost first; excludes {@code replicas.minClusters} and {@code replicas.maxClusters}
+ * @param workloadAffinity the workloads to co-locate with
+ * @param workloadAntiAffinity the workloads to avoid; required terms are symmetric, so those workloads also avoid this policy's
+ * @param plugins the external plugins to call before scheduling
+ * @param decideAgain the cluster events that trigger rescheduling
+ * @param volumeAffinity whether replicas may start away from their persistent volumes
+ */
     public record Spec(
             List<ResourceSelector> resourceSelectors,
             int priority,
@@ -49,8 +46,8 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             Occasions decideAgain,
             VolumeAffinity volumeAffinity) {
         /**
-         * How long replicas stay on a cluster that does not answer, where a policy says nothing.
-         */
+ * The time for which replicas stay on an unreachable cluster if the policy has no matching toleration.
+ */
         public static final Duration UNREACHABLE_LIMIT = Duration.ofMinutes(5);
 
         public Spec {
@@ -74,12 +71,13 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
             volumeAffinity = volumeAffinity == null ? VolumeAffinity.Required : volumeAffinity;
             if (!spread.isEmpty() && (replicas.minClusters() > 0 || replicas.maxClusters() > 0)) {
                 throw new IllegalArgumentException(
-                        "spread takes the place of replicas.minClusters and maxClusters: write them"
-                                + " as {by: cluster, minGroups: .., maxGroups: ..}");
+                        "spread cannot be combined with replicas.minClusters or maxClusters: write them as {by: cluster, minGroups: .., maxGroups: ..}");
             }
         }
 
-        /** The same policy with another rule for replicas, and no other for how they spread. */
+        /**
+ * Returns a copy with another replica rule and without spread rules.
+ */
         public Spec with(ReplicaRule rule) {
             return with(rule, volumeAffinity);
         }
@@ -104,10 +102,8 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
         }
 
         /**
-         * For how long replicas stay on a cluster that has stopped answering, counted from then;
-         * empty for ever. The shortest toleration of {@link Taint#UNREACHABLE} counts, as in
-         * Kubernetes; where there is none, {@link #UNREACHABLE_LIMIT}.
-         */
+ * Returns the time for which replicas stay on an unreachable cluster; empty if they stay indefinitely. As in Kubernetes, the shortest toleration of {@link Taint#UNREACHABLE} applies. The default is {@link #UNREACHABLE_LIMIT}.
+ */
         public Optional<Duration> unreachableLimit() {
             Taint unreachable = new Taint(Taint.UNREACHABLE, "", Taint.Effect.NoExecute);
             List<Toleration> matching =
@@ -121,8 +117,9 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
     }
 
     /**
-     * @throws DocumentException naming the field that does not fit
-     */
+ * Decodes and validates a policy.
+ * @throws DocumentException if a field is invalid or exceeds a limit
+ */
     public static PlacementPolicy read(Document document) {
         PolicyLimits.checkSize(document);
         PlacementPolicy policy =
@@ -133,31 +130,31 @@ public record PlacementPolicy(Namespace namespace, String name, Spec spec) {
         return policy;
     }
 
-    /** Nobody keeps workloads of namespaces that are not his away from clusters. */
+    /**
+ * Rejects a namespaced policy with a required anti-affinity to other namespaces. The rule is symmetric, so a tenant could use it to lock other tenants out of clusters.
+ */
     private void checkReach() {
         List<WorkloadTerm> required = spec.workloadAntiAffinity().required();
         for (int i = 0; i < required.size() && !namespace.isNone(); i++) {
             if (!required.get(i).namespacesFrom(namespace).equals(List.of(namespace))) {
                 throw new DocumentException(
                         "spec.workloadAntiAffinity.required[" + i + "].namespaces",
-                        "a "
-                                + KIND
-                                + " keeps only workloads of its own namespace, "
-                                + namespace
-                                + ", away; a "
-                                + CLUSTER_KIND
-                                + " may name others");
+                        "a " + KIND + " may require anti-affinity only within its own namespace, " + namespace + "; use a " + CLUSTER_KIND + " for other namespaces");
             }
         }
     }
 
-    /** Whether it is for an object. */
+    /**
+ * Returns true if the policy applies to the object.
+ */
     public boolean selects(Document object) {
         return (namespace.isNone() || namespace.equals(object.namespace()))
                 && spec.resourceSelectors().stream().anyMatch(selector -> selector.matches(object));
     }
 
-    /** {@code PlacementPolicy boutique/web}. */
+    /**
+ * Returns the kind and name, such as {@code PlacementPolicy boutique/web}.
+ */
     public String display() {
         return display(namespace, name);
     }

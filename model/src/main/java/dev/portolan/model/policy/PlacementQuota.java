@@ -14,19 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the placements of a namespace may reserve over the whole federation ({@code
- * PlacementQuota}). Of several in a namespace each holds. It keeps replicas from being added, never
- * takes away those that are there.
+ * A federation-wide limit on the resources that a namespace's placements may reserve ({@code PlacementQuota}). All quotas of a namespace apply. A quota blocks new replicas but never evicts existing ones.
  */
 public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     public static final String KIND = "PlacementQuota";
 
     /**
-     * The limits. Amounts are named as in a Kubernetes ResourceQuota, see {@link HardLimit}.
-     *
-     * @param hard over all clusters together
-     * @param perCluster on each cluster; the first that names a cluster counts
-     */
+ * The limits, with the keys of a Kubernetes ResourceQuota (see {@link HardLimit}).
+ * @param hard the limits on the sum over all clusters
+ * @param perCluster the limits on individual clusters; the first matching entry applies
+ */
     public record Spec(Map<String, String> hard, List<PerCluster> perCluster) {
         public Spec {
             hard = Json.mapOrEmpty(hard);
@@ -34,12 +31,14 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
             HardLimit.parse(hard);
             if (hard.isEmpty() && perCluster.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "a quota needs limits: hard, as {requests.cpu: \"16\"}, or perCluster");
+                        "a quota needs limits: set hard, such as {requests.cpu: \"16\"}, or perCluster");
             }
         }
     }
 
-    /** Limits that hold on each of some clusters. */
+    /**
+ * Limits that apply separately to each matching cluster.
+ */
     public record PerCluster(ClusterAffinity clusters, Map<String, String> hard) {
         public PerCluster {
             clusters = clusters == null ? ClusterAffinity.ANY : clusters;
@@ -49,12 +48,11 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     }
 
     /**
-     * What is reserved of the limits.
-     *
-     * @param hard as it was in force then
-     * @param used by the names in {@code hard}
-     * @param clusters where limits of their own hold
-     */
+ * The usage of the quota.
+ * @param hard the limits in effect when the status was computed
+ * @param used the reserved amounts, with the same keys as {@code hard}
+ * @param clusters the usage of each cluster that has its own limits
+ */
     public record Status(
             Map<String, String> hard, Map<String, String> used, List<ClusterUse> clusters) {
         public static final Status EMPTY = new Status(Map.of(), Map.of(), List.of());
@@ -66,7 +64,9 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
         }
     }
 
-    /** What is reserved of the limits on one cluster. */
+    /**
+ * The limits and reserved amounts on one cluster.
+ */
     public record ClusterUse(
             ClusterName cluster, Map<String, String> hard, Map<String, String> used) {
         public ClusterUse {
@@ -76,14 +76,17 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     }
 
     /**
-     * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
-     */
+ * Decodes a PlacementQuota object.
+ * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+ */
     public static PlacementQuota read(Document document) {
         return new PlacementQuota(
                 document.namespace(), document.name(), document.read(Spec.class, "spec"));
     }
 
-    /** The limits that hold on a cluster alone. */
+    /**
+ * Returns the limits of the first {@code perCluster} entry that matches the member; empty if none does.
+ */
     public Map<String, String> hardOn(MemberCluster member) {
         return spec.perCluster().stream()
                 .filter(entry -> appliesTo(entry, member))
@@ -93,13 +96,11 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
     }
 
     /**
-     * Every limit that one placement of the namespace meets: those over all clusters, then those on
-     * each.
-     *
-     * @param members the clusters that are of interest
-     * @param all what all placements of the namespace have reserved, this one included
-     * @param own what this one has
-     */
+ * Returns every limit that applies to one placement: the federation-wide limits, then the per-cluster limits.
+ * @param members the clusters to consider
+ * @param all the reservations of all placements in the namespace, this one included
+ * @param own the reservations of this placement
+ */
     public List<QuotaLimit> limits(
             Collection<MemberCluster> members, QuotaLimit.Reserved all, QuotaLimit.Reserved own) {
         List<QuotaLimit> limits = new ArrayList<>();
@@ -122,7 +123,9 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
         return limits;
     }
 
-    /** The state machine calls this and must not fail, so limits apply when in doubt. */
+    /**
+ * Returns true if the entry matches, or if its CEL expression is too costly to evaluate. The state machine calls this and must not fail.
+ */
     private static boolean appliesTo(PerCluster entry, MemberCluster member) {
         try {
             return entry.clusters().allows(member);
@@ -142,7 +145,9 @@ public record PlacementQuota(Namespace namespace, String name, Spec spec) {
                 own.amount(hard.resource()));
     }
 
-    /** How it stands, where the placements of the namespace have reserved so much. */
+    /**
+ * Computes the status from the namespace's reservations.
+ */
     public Status status(Collection<MemberCluster> members, QuotaLimit.Reserved all) {
         List<ClusterUse> clusters = new ArrayList<>();
         for (MemberCluster member : members) {

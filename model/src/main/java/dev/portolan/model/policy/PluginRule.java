@@ -1,15 +1,14 @@
 package dev.portolan.model.policy;
 
 /**
- * A plug-in that is asked before its workloads are placed.
- *
- * @param name of a PlacementPlugin
- * @param weight of its scores; 0 where only its refusals count
+ * A policy's reference to an external plugin that is called before its workloads are scheduled.
+ * @param name the name of the PlacementPlugin
+ * @param weight the weight of the plugin's scores; 0 to use it only as a filter
  */
 public record PluginRule(String name, double weight) {
     public PluginRule {
         if (name == null || name.isEmpty()) {
-            throw new IllegalArgumentException("a plug-in needs a name");
+            throw new IllegalArgumentException("a plugin needs a name");
         }
         if (!(weight >= 0 && weight < Double.MAX_VALUE)) {
             throw new IllegalArgumentException(

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Bounds the work that one placement policy or quota adds to a decision. */
+/**
+ * Size and CEL cost limits that bound the scheduling work which one placement policy or quota can cause.
+ */
 public final class PolicyLimits {
     private static final int MAX_SPEC_BYTES = 32 * 1024;
     private static final int MAX_CEL_CHARACTERS = 4_000;
@@ -58,7 +60,9 @@ public final class PolicyLimits {
                 + cost(spec.replicas().limits().stream().map(ReplicaRule.Limit::clusters));
     }
 
-    /** Runs before decoding, which compiles the expressions. */
+    /**
+ * Checks the size limits on the raw JSON. Must run before decoding, which compiles the expressions.
+ */
     static void checkSize(Document object) {
         JsonNode spec = object.at("spec");
         SizeLimit.requireWeight("spec", spec, MAX_SPEC_BYTES);

@@ -9,13 +9,11 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * One limit of a {@link PlacementQuota} as one placement meets it. The decider plans within it, and
- * the commit checks it again, by the same arithmetic.
- *
- * @param quota its name
- * @param cluster where it holds; empty for all clusters together
- * @param used by all placements of the namespace, this one included; cpu in thousandths
- * @param own used by this one
+ * One limit of a {@link PlacementQuota} with its current usage, as it applies to one placement. The scheduler plans within it, and the commit rechecks it with the same arithmetic.
+ * @param quota the name of the PlacementQuota
+ * @param cluster the cluster that is limited; empty for the sum over all clusters
+ * @param used the amount reserved by all placements in the namespace, this one included; CPU is in millicores
+ * @param own the part of {@code used} that this placement reserves
  */
 public record QuotaLimit(
         Namespace namespace,
@@ -28,19 +26,15 @@ public record QuotaLimit(
             Pattern.compile("\\S+ of (\\S+ \\S+(?: on \\S+)?) used by others");
 
     /**
-     * What placements have reserved.
-     *
-     * @param inAll on all clusters together
-     * @param on on each
-     */
+ * The resources that placements have reserved.
+ * @param inAll the sum over all clusters
+ * @param on returns the amount on one cluster
+ */
     public record Reserved(ResourceVector inAll, Function<ClusterName, ResourceVector> on) {}
 
     /**
-     * How many pods of this placement there may be, were they placed anew, up to {@link
-     * Integer#MAX_VALUE}.
-     *
-     * @param pod what one of them requests
-     */
+ * Returns the total number of replicas that the limit allows this placement, up to {@link Integer#MAX_VALUE}.
+ */
     public int fits(ResourceVector pod) {
         long each = pod.amount(hard.resource());
         if (each <= 0) {
@@ -49,17 +43,18 @@ public record QuotaLimit(
         return Math.clamp((hard.amount() - (used - own)) / each, 0, Integer.MAX_VALUE);
     }
 
-    /** Whether this placement may reserve so much in place of what it has. */
+    /**
+ * Returns true if the placement may replace its current reservation with {@code requested}.
+ */
     public boolean admits(ResourceVector asked) {
         long amount = asked.amount(hard.resource());
         return amount <= 0 ? !hard.isRequired() : amount <= hard.amount() - (used - own);
     }
 
     /**
-     * {@code quota compute of namespace shop: 12 of 16 cpu used by others, 6 asked for}.
-     *
-     * @param asked what this placement is to reserve, where the limit holds
-     */
+ * Returns a message such as {@code quota compute of namespace shop: 12 of 16 cpu used by others, 6 asked for}.
+ * @param asked the resources that the placement would reserve in the limit's scope
+ */
     public String refusal(ResourceVector asked) {
         String words = "quota " + quota + " of namespace " + namespace + ": ";
         long amount = asked.amount(hard.resource());
@@ -81,9 +76,8 @@ public record QuotaLimit(
     }
 
     /**
-     * A text without how much others use, which {@link #refusal} tells and which changes with every
-     * other placement.
-     */
+ * Removes the other placements' usage from a {@link #refusal}, so that the text stays the same when they change.
+ */
     public static String withoutUse(String text) {
         return USED.matcher(text).replaceAll("$1");
     }

@@ -5,19 +5,15 @@ import dev.portolan.model.resource.Json;
 import java.util.List;
 
 /**
- * How many replicas each chosen cluster gets.
- *
- * @param mode all of them in each cluster, or divided among the clusters
- * @param division with {@link Mode#Divide}: by what
- * @param weights with {@link Division#Weighted}: the first that names a cluster counts; clusters
- *     that none names get none
- * @param minClusters with {@link Mode#Divide}: spread over at least this many, capacity permitting
- * @param maxClusters the most clusters to use; 0 for no limit
- * @param limits with {@link Mode#Divide}: how few and how many one cluster gets; the first that
- *     names it counts
- * @param allOrNothing places either all replicas or, where nothing runs yet, none
- * @param avoidDisruption moves no replica that may stay only to come nearer to the division or to a
- *     better cluster
+ * The part of a placement policy that distributes replicas among the chosen clusters.
+ * @param mode whether each cluster runs all replicas or a share of them
+ * @param division the strategy for {@link Mode#Divide}
+ * @param weights the weights for {@link Division#Weighted}; the first matching entry applies, and a cluster without one gets no replicas
+ * @param minClusters the minimum number of clusters for {@link Mode#Divide}, capacity permitting
+ * @param maxClusters the maximum number of clusters; 0 for no limit
+ * @param limits the replica bounds per cluster for {@link Mode#Divide}; the first matching entry applies
+ * @param allOrNothing whether a workload that is not running yet stays unplaced unless all its replicas fit
+ * @param avoidDisruption whether replicas stay on an eligible cluster even if moving them would improve the division or the score
  */
 public record ReplicaRule(
         Mode mode,
@@ -31,7 +27,9 @@ public record ReplicaRule(
     public static final ReplicaRule DUPLICATE =
             new ReplicaRule(Mode.Duplicate, Division.Capacity, List.of(), 0, 0);
 
-    /** A rule without limits that places what fits. */
+    /**
+ * Creates a rule without per-cluster bounds that allows partial placement.
+ */
     public ReplicaRule(
             Mode mode, Division division, List<Weight> weights, int minClusters, int maxClusters) {
         this(mode, division, weights, minClusters, maxClusters, List.of(), false, false);
@@ -43,17 +41,27 @@ public record ReplicaRule(
     }
 
     public enum Division {
-        /** By the weights given. */
+        /**
+ * In proportion to the static weights.
+ */
         Weighted,
-        /** By free capacity. */
+        /**
+ * In proportion to free capacity.
+ */
         Capacity,
-        /** Into as few clusters as hold them, best first. */
+        /**
+ * Into as few clusters as possible, best cluster first.
+ */
         Pack,
-        /** The same number everywhere, as far as it goes. */
+        /**
+ * Equally, as far as capacity allows.
+ */
         Even
     }
 
-    /** A static weight of some clusters. */
+    /**
+ * The static weight of each matching cluster.
+ */
     public record Weight(ClusterAffinity clusters, int weight) {
         public Weight {
             clusters = clusters == null ? ClusterAffinity.ANY : clusters;
@@ -65,17 +73,16 @@ public record ReplicaRule(
     }
 
     /**
-     * How few and how many replicas one cluster gets.
-     *
-     * @param min given to the best clusters first, as far as there are replicas
-     * @param max 0 for no limit
-     */
+ * The replica bounds of each matching cluster.
+ * @param min the minimum; if there are too few replicas, the best clusters get theirs first
+ * @param max the maximum; 0 for no limit
+ */
     public record Limit(ClusterAffinity clusters, int min, int max) {
         public Limit {
             clusters = clusters == null ? ClusterAffinity.ANY : clusters;
             if (min < 0 || max < 0 || (max > 0 && min > max)) {
                 throw new IllegalArgumentException(
-                        "a cluster's limits min " + min + " and max " + max + " make no sense");
+                        "invalid replica limits min " + min + " and max " + max + ": neither may be negative, and min must not exceed max");
             }
         }
     }

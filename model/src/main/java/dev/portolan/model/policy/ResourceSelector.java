@@ -8,10 +8,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Which objects a policy is for.
- *
- * @param apiVersion as in the object
- * @param name one object, or all that match the other fields
+ * A selector of the objects to which a placement policy applies.
+ * @param apiVersion the objects' exact {@code apiVersion}
+ * @param name the name of a single object; empty for all objects that match the other fields
  */
 public record ResourceSelector(
         String apiVersion,
@@ -21,7 +20,7 @@ public record ResourceSelector(
     public ResourceSelector {
         if (apiVersion == null || kind == null) {
             throw new IllegalArgumentException(
-                    "a resource selector needs apiVersion and kind, as apps/v1 Deployment");
+                    "a resource selector needs apiVersion and kind, such as apps/v1 and Deployment");
         }
         name = name == null ? Optional.empty() : name;
         labelSelector = labelSelector == null ? Optional.empty() : labelSelector;
@@ -34,7 +33,9 @@ public record ResourceSelector(
                 && labelSelector.map(s -> s.matches(labelsNamedBy(s, object))).orElse(true);
     }
 
-    /** Copying all labels instead would cost the number of selectors times the number of labels. */
+    /**
+ * Returns only the labels that the selector refers to. Copying all labels would cost the number of selectors times the number of labels.
+ */
     private static Map<String, String> labelsNamedBy(LabelSelector selector, Document object) {
         Map<String, String> labels = new HashMap<>();
         Consumer<String> copy =

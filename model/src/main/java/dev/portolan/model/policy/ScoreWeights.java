@@ -3,10 +3,9 @@ package dev.portolan.model.policy;
 import java.util.Optional;
 
 /**
- * How much each score counts; the defaults where a policy says nothing. Weights are not negative.
- *
- * @param cost of a core for an hour; none by default
- * @param carbon that the power there stands for; none by default
+ * A policy's non-negative weights for the scheduler's cluster scores. An empty weight means the scheduler's default.
+ * @param cost the weight of the price per core hour; 0 by default
+ * @param carbon the weight of the electricity's carbon intensity; 0 by default
  */
 public record ScoreWeights(
         Optional<Double> capacity,
@@ -28,7 +27,9 @@ public record ScoreWeights(
         carbon = check("carbon", carbon);
     }
 
-    /** What cost and carbon are is not looked at. */
+    /**
+ * Creates weights that ignore cost and carbon intensity.
+ */
     public ScoreWeights(
             Optional<Double> capacity,
             Optional<Double> latency,

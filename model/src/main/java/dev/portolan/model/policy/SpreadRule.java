@@ -1,17 +1,11 @@
 package dev.portolan.model.policy;
 
 /**
- * Spreads replicas over places. Of several rules each holds within every group of the one before:
- * region, then zone, then cluster. A rule yields before a replica stays unplaced, and the decision
- * says so.
- *
- * @param by {@code cluster}, {@code region}, {@code zone}, {@code provider}, or the key of a
- *     cluster's label; clusters that share a zone are one group, and one that does not say where it
- *     is, is a group by itself
- * @param minGroups use at least so many
- * @param maxGroups use at most so many; 0 for no limit
- * @param maxSkew how many replicas one group may have more than another that has room; 0 for no
- *     limit
+ * A topology spread constraint over member clusters, in which a group is one topology domain. Each rule of a policy applies within every group of the previous rule, for example region, then zone, then cluster. The scheduler violates a rule, and reports that, rather than leave a replica unplaced.
+ * @param by the topology key: {@code cluster}, {@code region}, {@code zone}, {@code provider} or a cluster label. Clusters that share a zone form one group, and a cluster without a value forms its own
+ * @param minGroups the minimum number of groups to use
+ * @param maxGroups the maximum number of groups to use; 0 for no limit
+ * @param maxSkew the maximum number of replicas by which a group may exceed another group that has free capacity; 0 for no limit
  */
 public record SpreadRule(String by, int minGroups, int maxGroups, int maxSkew) {
     public static final String CLUSTER = "cluster";

@@ -6,11 +6,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Lets work onto clusters with a taint, as Kubernetes has it on pods.
- *
- * @param key empty with {@link Operator#Exists} for every taint
- * @param effect empty for both
- * @param tolerationSeconds for {@code NoExecute}: how long; empty for ever
+ * A Kubernetes toleration, which admits a workload to clusters or nodes with a matching taint.
+ * @param key the taint's key; empty, with {@link Operator#Exists}, to match every key
+ * @param effect the taint's effect; empty to match both effects
+ * @param tolerationSeconds the time for which a {@code NoExecute} taint is tolerated; empty for no limit
  */
 public record Toleration(
         String key,
@@ -43,7 +42,9 @@ public record Toleration(
                 && (operator == Operator.Exists || value.equals(taint.value()));
     }
 
-    /** For how long a taint that it tolerates is tolerated; empty for ever. */
+    /**
+ * Returns the time for which a matching taint is tolerated; empty for no limit.
+ */
     public Optional<Duration> limit() {
         return tolerationSeconds.map(
                 seconds -> Duration.ofSeconds(Math.clamp(seconds, 0, MAX_SECONDS)));

@@ -7,11 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Which other workloads a policy's workloads are to be with, or away from. A workload is not
- * another one to itself: its own replicas are spread by {@link SpreadRule}.
- *
- * @param required each of them must hold
- * @param preferred the more of their weight a cluster meets, the better it is
+ * A policy's affinity or anti-affinity to other workloads, like Kubernetes' inter-pod affinity. A workload never matches itself: {@link SpreadRule} spreads its own replicas.
+ * @param required the terms that a cluster must all satisfy
+ * @param preferred the terms that raise a cluster's score by their weight
  */
 public record WorkloadAffinity(List<WorkloadTerm> required, List<Preference> preferred) {
     public static final WorkloadAffinity NONE = new WorkloadAffinity(List.of(), List.of());
@@ -22,10 +20,9 @@ public record WorkloadAffinity(List<WorkloadTerm> required, List<Preference> pre
     }
 
     /**
-     * A term that is better met than not; its other fields are those of {@link WorkloadTerm}.
-     *
-     * @param weight 1 to {@link #MOST}
-     */
+ * A preferred term, with the fields of {@link WorkloadTerm} and a weight.
+ * @param weight 1 to {@link #MOST}
+ */
     public record Preference(
             int weight,
             LabelSelector labelSelector,
@@ -48,7 +45,9 @@ public record WorkloadAffinity(List<WorkloadTerm> required, List<Preference> pre
         }
     }
 
-    /** The required terms and the preferred ones. */
+    /**
+ * Returns the required terms followed by the preferred terms.
+ */
     public Stream<WorkloadTerm> terms() {
         return Stream.concat(required.stream(), preferred.stream().map(Preference::term));
     }

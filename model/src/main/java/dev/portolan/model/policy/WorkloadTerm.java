@@ -7,14 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Other workloads, and how near counts as being with them: Kubernetes' pod affinity term, with
- * workloads in place of pods and clusters in place of nodes.
- *
- * @param labelSelector over the labels of the workloads themselves, not of their pods
- * @param namespaces where the others are; {@link #EVERY_NAMESPACE} for all, empty for the namespace
- *     of the workload that is placed
- * @param topologyKey what makes a place, as {@link SpreadRule} has it; {@code cluster} where it is
- *     absent
+ * The counterpart of Kubernetes' {@code PodAffinityTerm}, with workloads instead of pods and clusters instead of nodes.
+ * @param labelSelector a selector over the labels of workload objects, not of their pods
+ * @param namespaces the namespaces to search: {@link #EVERY_NAMESPACE} for all, or empty for that of the workload being scheduled
+ * @param topologyKey the topology domain that counts as co-located, as in {@link SpreadRule}; {@code cluster} by default
  */
 public record WorkloadTerm(
         LabelSelector labelSelector, List<Namespace> namespaces, String topologyKey) {
@@ -23,7 +19,7 @@ public record WorkloadTerm(
     public WorkloadTerm {
         if (labelSelector == null) {
             throw new IllegalArgumentException(
-                    "needs a labelSelector that says which workloads are meant; {} is for all");
+                    "needs a labelSelector; use {} to match all workloads");
         }
         namespaces = Json.listOrEmpty(namespaces);
         topologyKey =
@@ -31,26 +27,26 @@ public record WorkloadTerm(
     }
 
     /**
-     * The namespaces that it looks at, {@link #EVERY_NAMESPACE} among them.
-     *
-     * @param home of the workload that is placed
-     */
+ * Returns the namespaces to search, which may include {@link #EVERY_NAMESPACE}.
+ * @param home the namespace of the workload being scheduled
+ */
     public List<Namespace> namespacesFrom(Namespace home) {
         return namespaces.isEmpty() ? List.of(home) : namespaces;
     }
 
     /**
-     * Whether another workload is meant.
-     *
-     * @param home the namespace of the workload that is placed
-     */
+ * Returns true if the term selects a workload with this namespace and these labels.
+ * @param home the namespace of the workload being scheduled
+ */
     public boolean matches(Namespace home, Namespace namespace, Map<String, String> labels) {
         List<Namespace> seen = namespacesFrom(home);
         return (seen.contains(namespace) || seen.contains(EVERY_NAMESPACE))
                 && labelSelector.matches(labels);
     }
 
-    /** {@code app=db}, {@code app=db in data}. */
+    /**
+ * Returns the term for messages, such as {@code app=db} or {@code app=db in data}.
+ */
     public String display() {
         String labels = labelSelector.display();
         return (labels.isEmpty() ? "any label" : labels)

@@ -1,4 +1,6 @@
-/** What users ask for: which objects, to which clusters, divided and scored how. */
+/**
+ * Placement policies and quotas: the rules by which users select objects and clusters, divide replicas, weight scores and limit resources.
+ */
 @NullMarked
 package dev.portolan.model.policy;
 

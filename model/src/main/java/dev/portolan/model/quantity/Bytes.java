@@ -3,7 +3,9 @@ package dev.portolan.model.quantity;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** An amount of memory or storage in bytes. May be negative as a difference. */
+/**
+ * An amount of memory or storage in bytes. A difference may be negative.
+ */
 public record Bytes(long value) implements Comparable<Bytes> {
     public static final Bytes ZERO = new Bytes(0);
     private static final String[] UNITS = {"", "Ki", "Mi", "Gi", "Ti", "Pi"};
@@ -17,8 +19,9 @@ public record Bytes(long value) implements Comparable<Bytes> {
     }
 
     /**
-     * @throws IllegalArgumentException when {@code quantity} is not one
-     */
+ * Parses a Kubernetes quantity such as {@code 512Mi}.
+ * @throws IllegalArgumentException if it is invalid or too large
+ */
     @JsonCreator
     public static Bytes parse(String quantity) {
         return new Bytes(Quantity.parseWhole(quantity));
@@ -29,7 +32,9 @@ public record Bytes(long value) implements Comparable<Bytes> {
         return Long.compare(value, other.value);
     }
 
-    /** Exact, with the largest binary suffix that divides it: {@code 512Mi}. */
+    /**
+ * Returns the exact quantity with the largest binary suffix that divides it, such as {@code 512Mi}.
+ */
     @JsonValue
     @Override
     public String toString() {

@@ -3,7 +3,9 @@ package dev.portolan.model.quantity;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** An amount of cpu in thousandths of a core. May be negative as a difference. */
+/**
+ * An amount of CPU in thousandths of a core. A difference may be negative.
+ */
 public record Millicores(long value) implements Comparable<Millicores> {
     public static final Millicores ZERO = new Millicores(0);
 
@@ -12,8 +14,9 @@ public record Millicores(long value) implements Comparable<Millicores> {
     }
 
     /**
-     * @throws IllegalArgumentException when {@code quantity} is not one
-     */
+ * Parses a Kubernetes quantity such as {@code 250m}.
+ * @throws IllegalArgumentException if it is invalid or too large
+ */
     @JsonCreator
     public static Millicores parse(String quantity) {
         return new Millicores(Quantity.parseMilli(quantity));
@@ -24,7 +27,9 @@ public record Millicores(long value) implements Comparable<Millicores> {
         return Long.compare(value, other.value);
     }
 
-    /** As Kubernetes writes it: {@code 2} or {@code 250m}. */
+    /**
+ * Returns the Kubernetes quantity, such as {@code 2} or {@code 250m}.
+ */
     @JsonValue
     @Override
     public String toString() {

@@ -10,12 +10,9 @@ import java.util.TreeSet;
 import java.util.function.LongBinaryOperator;
 
 /**
- * Amounts of several resources at once: what a pod requests, a node offers, a cluster has free. As
- * JSON it is a Kubernetes resource list. Components may be negative as a difference.
- *
+ * Amounts of several resources, such as a pod's requests or a node's free capacity. Its JSON form is a Kubernetes resource list. The amounts in a difference may be negative.
  * @param pods a number of pods
- * @param extended other resources by name (GPUs, huge pages), in whole units; zero amounts are
- *     dropped
+ * @param extended other resources by name (GPUs, huge pages), in whole units; zero amounts are dropped
  */
 public record ResourceVector(
         Millicores cpu,
@@ -32,16 +29,17 @@ public record ResourceVector(
         extended = Map.copyOf(kept);
     }
 
-    /** The resources of one pod. */
+    /**
+ * Returns the requests of one pod, which include one unit of {@code pods}.
+ */
     public static ResourceVector ofPod(Millicores cpu, Bytes memory) {
         return new ResourceVector(cpu, memory, Bytes.ZERO, 1, Map.of());
     }
 
     /**
-     * Reads a Kubernetes resource list; what is not named is zero.
-     *
-     * @throws IllegalArgumentException naming the resource whose amount is not a quantity
-     */
+ * Parses a Kubernetes resource list. Missing resources are zero.
+ * @throws IllegalArgumentException if an amount is not a quantity; the message names the resource
+ */
     @JsonCreator
     public static ResourceVector parse(Map<String, String> list) {
         Millicores cpu = Millicores.ZERO;
@@ -65,7 +63,9 @@ public record ResourceVector(
         return new ResourceVector(cpu, memory, ephemeral, pods, extended);
     }
 
-    /** As a Kubernetes resource list; zero amounts are left out. */
+    /**
+ * Returns the Kubernetes resource list, without zero amounts.
+ */
     @JsonValue
     public Map<String, String> toList() {
         Map<String, String> list = new LinkedHashMap<>();
@@ -101,12 +101,16 @@ public record ResourceVector(
         return combine(removed, (sum, term) -> sum - term).combine(added, Long::sum);
     }
 
-    /** The larger amount of each resource. */
+    /**
+ * Returns the larger amount of each resource.
+ */
     public ResourceVector max(ResourceVector other) {
         return combine(other, Math::max);
     }
 
-    /** The smaller amount of each resource. */
+    /**
+ * Returns the smaller amount of each resource.
+ */
     public ResourceVector min(ResourceVector other) {
         return combine(other, Math::min);
     }
@@ -132,15 +136,16 @@ public record ResourceVector(
                 scaled);
     }
 
-    /** Whether {@code request} fits, every resource of it that is more than zero. */
+    /**
+ * Returns true if this vector has enough of every resource that {@code request} needs.
+ */
     public boolean covers(ResourceVector request) {
         return request.firstBeyond(this).isEmpty();
     }
 
     /**
-     * The name of the first resource of which this asks for more than {@code offer} has; empty
-     * where all fits.
-     */
+ * Returns the name of the first resource of which this request needs more than is available; an empty string if it fits.
+ */
     public String firstBeyond(ResourceVector offer) {
         if (cpu.value() > 0 && cpu.value() > offer.cpu.value()) {
             return "cpu";
@@ -165,9 +170,8 @@ public record ResourceVector(
     }
 
     /**
-     * How many times {@code request} fits, up to {@link Integer#MAX_VALUE}; requests of zero do not
-     * limit.
-     */
+ * Returns the number of times that {@code request} fits, up to {@link Integer#MAX_VALUE}. Resources that are not requested are ignored.
+ */
     public int fits(ResourceVector request) {
         long count = Integer.MAX_VALUE;
         count = Math.min(count, times(cpu.value(), request.cpu.value()));
@@ -183,7 +187,9 @@ public record ResourceVector(
         return (int) count;
     }
 
-    /** The amount of a resource by its Kubernetes name, cpu in thousandths. */
+    /**
+ * Returns the amount of a resource by its Kubernetes name. CPU is in millicores.
+ */
     public long amount(String resource) {
         return switch (resource) {
             case "cpu" -> cpu.value();
@@ -194,7 +200,9 @@ public record ResourceVector(
         };
     }
 
-    /** The amount of a resource as people write it: {@code 250m}, {@code 4Gi}. */
+    /**
+ * Formats the amount of a resource as a quantity, such as {@code 250m} or {@code 4Gi}.
+ */
     public String display(String resource) {
         return switch (resource) {
             case "cpu" -> cpu.toString();

@@ -1,6 +1,5 @@
 /**
- * Amounts with units: cpu, memory and vectors of resources, parsed and printed as Kubernetes
- * quantities.
+ * Typed amounts of CPU, memory and other resources, parsed and formatted as Kubernetes quantities.
  */
 @NullMarked
 package dev.portolan.model.quantity;

@@ -1,13 +1,14 @@
 package dev.portolan.model.rebalance;
 
 /**
- * How much may be disturbed.
- *
- * @param replicas the most that are under way at a time: those of one wave
- * @param waves the most that follow each other; each starts when the one before is in place
+ * The limit on the disruption that a rebalance may cause. Replicas move in batches called waves.
+ * @param replicas the maximum number of replicas in one wave
+ * @param waves the maximum number of waves; each starts when the previous one is complete
  */
 public record Budget(int replicas, int waves) {
-    /** Everything at once, as far as there is room beside what is to leave. */
+    /**
+ * No limit: a wave moves all replicas that fit while the old ones still run.
+ */
     public static final Budget UNLIMITED = new Budget(Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     public Budget {

@@ -6,13 +6,10 @@ import dev.portolan.model.workload.WorkloadRef;
 import java.util.Optional;
 
 /**
- * Replicas that would be better somewhere else.
- *
- * @param from empty where they have no place yet
- * @param gain by how much the objective is better after it, with the moves before it made; negative
- *     for one that only makes room for others
- * @param cost what it costs to move them, in the points of the objective: what the score of
- *     stability loses by it
+ * A proposed move of some of a workload's replicas to another cluster, as part of a rebalance.
+ * @param from the source cluster; empty if the replicas are unplaced
+ * @param gain the improvement of the objective, given all earlier moves; negative if the move only frees capacity for others
+ * @param cost the disruption of the move in points of the objective, which is the loss in the stability score
  */
 public record Move(
         WorkloadRef workload,

@@ -7,13 +7,13 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Looks at all workloads together for moves that are worth more than they cost. Pure: the same
- * input gives the same proposal. May take seconds.
+ * The rebalancing algorithm, which searches all workloads together for moves whose gain exceeds their cost. It is a pure function and may take seconds.
  */
 @FunctionalInterface
 public interface MoveProposer {
     /**
-     * @param requests the workloads that may be moved, with where they are
-     */
+ * Returns the worthwhile moves within a budget.
+ * @param requests the workloads that may move, with their current placements
+ */
     Proposal propose(FleetView view, List<PlacementRequest> requests, Budget budget, Instant now);
 }

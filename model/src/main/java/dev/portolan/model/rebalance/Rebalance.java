@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Somebody wants workloads moved to where they are better ({@code portolan.dev/v1alpha1
- * Rebalance}): once, or again and again.
+ * A request to move workloads to better clusters, once or periodically ({@code portolan.dev/v1alpha1 Rebalance}).
  */
 public record Rebalance(String name, Spec spec, Status status) {
     public static final String KIND = "Rebalance";
 
     /**
-     * @param replicas the most that are moved at a time; the next follow when these are ready
-     * @param waves how often that is done at most
-     * @param every how long after its end it begins anew; empty where once is enough
-     */
+ * The disruption budget and the schedule.
+ * @param replicas the maximum number of replicas in one batch (wave); the next wave starts when they are ready
+ * @param waves the maximum number of waves in one run
+ * @param every the delay between the end of one run and the start of the next; empty to run once
+ */
     public record Spec(int replicas, int waves, Optional<Duration> every) {
         private static final int REPLICAS = 10;
         private static final int WAVES = 100;
@@ -35,31 +35,34 @@ public record Rebalance(String name, Spec spec, Status status) {
             every = every == null ? Optional.empty() : every;
             if (every.filter(pause -> pause.compareTo(SHORTEST) < 0).isPresent()) {
                 throw new IllegalArgumentException(
-                        "every must be a minute (PT1M) or more, not " + every.get());
+                        "every must be at least one minute (PT1M), not " + every.get());
             }
-            // Checks them.
+            // The constructor validates both limits.
             var _ = new Budget(replicas, waves);
         }
     }
 
-    /** How far it is. */
+    /**
+ * The phase of a run.
+ */
     public enum Phase {
         Pending,
         Running,
         Done,
-        /** What was moved did not become ready. */
+        /**
+ * The run was aborted because moved replicas did not become ready.
+ */
         Stopped
     }
 
     /**
-     * What has become of it.
-     *
-     * @param waves how many were begun, this time
-     * @param moved replicas, this time
-     * @param gain by how many points the placement of all is better for it
-     * @param moving placements of the last wave, as namespace/name
-     * @param since when it came into its phase, or began its last wave
-     */
+ * The progress of the latest run.
+ * @param waves the number of waves started
+ * @param moved the number of replicas moved
+ * @param gain the improvement of the overall placement, in score points
+ * @param moving the Placements of the latest wave, as {@code namespace/name}
+ * @param since the time of the last phase change or the start of the latest wave
+ */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Status(
             Phase phase,
@@ -81,8 +84,9 @@ public record Rebalance(String name, Spec spec, Status status) {
     }
 
     /**
-     * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
-     */
+ * Decodes a Rebalance object.
+ * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+ */
     public static Rebalance read(Document document) {
         return new Rebalance(
                 document.name(),

@@ -1,8 +1,7 @@
 package dev.portolan.model.rebalance;
 
 /**
- * Says what would be better placed elsewhere as things are now; moves nothing. Blocking, for
- * seconds perhaps; safe for use by many threads.
+ * A dry run of rebalancing on the current state, which proposes moves without making them. Thread-safe; a call may block for seconds.
  */
 @FunctionalInterface
 public interface RebalanceAdvice {

@@ -3,13 +3,10 @@ package dev.portolan.model.rebalance;
 import java.util.Comparator;
 
 /**
- * How bad a placement of workloads is, the smaller the better: first what is unplaced counts, then
- * what is broken, then the cost. As a difference its parts may be negative.
- *
- * @param unplaced replicas that have no place
- * @param broken by how much rules are broken: replicas where they are to leave, groups too few or
- *     too many, replicas beyond a skew or a limit
- * @param cost points that the scores lose against 100, times their weights, over all replicas
+ * The value of the objective that rebalancing minimizes. Values are compared by unplaced replicas, then by violations, then by cost. The components of a difference may be negative.
+ * @param unplaced the number of replicas without a cluster
+ * @param broken the extent of policy violations: replicas on clusters that they should leave, too few or too many spread groups, and replicas beyond a skew or a limit
+ * @param cost the weighted shortfall of each score from 100, summed over all replicas
  */
 public record Value(long unplaced, long broken, double cost) implements Comparable<Value> {
     public static final Value ZERO = new Value(0, 0, 0);
@@ -19,7 +16,9 @@ public record Value(long unplaced, long broken, double cost) implements Comparab
                     .thenComparingLong(Value::broken)
                     .thenComparingDouble(Value::cost);
 
-    /** Costs that differ by less are equal. */
+    /**
+ * The tolerance within which two costs count as equal.
+ */
     static final double EPSILON = 1e-6;
 
     @Override

@@ -1,6 +1,5 @@
 /**
- * Moves of what runs to where it is better for all together: what they are worth, what they may
- * disturb, and the object that asks for them.
+ * Rebalancing, which moves running replicas to improve the placement of all workloads together: the objective, proposed moves, the disruption budget and the Rebalance API object.
  */
 @NullMarked
 package dev.portolan.model.rebalance;

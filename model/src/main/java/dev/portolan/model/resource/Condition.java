@@ -8,11 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A condition as every Kubernetes object has it in its status.
- *
+ * A Kubernetes status condition.
  * @param status {@code True}, {@code False} or {@code Unknown}
  * @param reason one word in CamelCase
- * @param message a sentence for people
+ * @param message a human-readable sentence
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record Condition(
@@ -29,9 +28,8 @@ public record Condition(
     }
 
     /**
-     * {@code conditions} with this one in place of the one of its type; the transition time is kept
-     * where the status is unchanged.
-     */
+ * Returns a copy of {@code conditions} in which this condition replaces the one of its type. The old transition time is kept if the status is unchanged.
+ */
     public List<Condition> mergeInto(List<Condition> conditions) {
         List<Condition> merged = new ArrayList<>();
         Condition mine = this;

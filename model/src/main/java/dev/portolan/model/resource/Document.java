@@ -21,60 +21,68 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * An immutable JSON object: the content of a Kubernetes-style object. Safe to share between
- * threads. Nodes handed out by the accessors are views and must not be changed; {@link #edit} is
- * the way to a changed copy. What is stored stays as bytes until somebody looks inside, see {@link
- * #packed}; nothing else tells one kind from the other.
+ * The content of a Kubernetes-style object as an immutable JSON object. Thread-safe.
+ * 
+ * <p>The nodes that accessors return are shared and must not be modified; {@link #edit} makes a modified copy. A document is backed either by a tree or by bytes that are parsed on demand (see {@link #packed}). Both forms behave identically.
  */
 public abstract sealed class Document permits TreeDocument, PackedDocument {
-    /** A node, its map entry and its strings' headers, beyond their weight. */
+    /**
+ * The overhead of a tree node, its map entry and its string headers, in addition to {@link #weight}.
+ */
     private static final long TREE_BYTES_PER_VALUE = 80;
 
     /** The cached last result of {@link #as}; volatile for safe publication. */
     private volatile @Nullable WeakReference<Object> reading;
 
-    /** A document with its own copy of {@code node}. */
+    /**
+ * Returns a document backed by a deep copy of {@code node}.
+ */
     public static Document copyOf(ObjectNode node) {
         return new TreeDocument(node.deepCopy());
     }
 
-    /** A document that takes over {@code node}; the caller gives up every reference to it. */
+    /**
+ * Wraps {@code node} without copying it. The caller must not use the node afterwards.
+ */
     @JsonCreator
     public static Document owning(ObjectNode node) {
         return new TreeDocument(node);
     }
 
-    /** An empty object. */
+    /**
+ * Returns an empty JSON object.
+ */
     public static Document empty() {
         return new TreeDocument(Json.mapper().createObjectNode());
     }
 
     /**
-     * Parses one JSON object.
-     *
-     * @throws DocumentException when the bytes are not one JSON object
-     */
+ * Parses one JSON object.
+ * @throws DocumentException if the bytes are not exactly one JSON object
+ */
     public static Document parse(byte[] json) {
         return new TreeDocument(Json.readObject(json));
     }
 
-    /** As {@link #parse(byte[])}, from text. */
+    /**
+ * Parses one JSON object from text, like {@link #parse(byte[])}.
+ */
     public static Document parse(String json) {
         return parse(json.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * The document that {@link #toBytes} gave these bytes of, without parsing them: for what has
-     * been a document before. What comes from outside goes through {@link #parse}.
-     *
-     * @param json is the document's from now on, and must not be changed
-     * @throws DocumentException when the bytes are damaged so much that they have no structure
-     */
+ * Wraps the output of {@link #toBytes} without building a tree. Use {@link #parse} for external input, because this method does not fully validate the JSON.
+ * @param json compact JSON, which is not copied and must not be modified afterwards
+ * @throws DocumentException if the JSON structure is corrupt
+ */
     public static Document packed(byte[] json) {
         return new PackedDocument(json);
     }
 
-    /** The content as an object: a view that must not be changed. */
+    /**
+ * Returns the root node, which must not be modified.
+ */
     @JsonValue
     public JsonNode node() {
         return root();
@@ -82,7 +90,9 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
 
     abstract ObjectNode root();
 
-    /** The value at a path of field names, or a missing node. */
+    /**
+ * Returns the value at a path of field names, or a missing node.
+ */
     public JsonNode at(String... path) {
         JsonNode node = root();
         for (String field : path) {
@@ -91,19 +101,25 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         return node;
     }
 
-    /** The text at a path, or an empty string where there is none. */
+    /**
+ * Returns the scalar at a path as text, or an empty string if there is none.
+ */
     public String text(String... path) {
         JsonNode node = at(path);
         return node.isValueNode() && !node.isNull() ? node.asText() : "";
     }
 
-    /** The text at a path, if there is a value. */
+    /**
+ * Returns the scalar at a path as text, if there is one.
+ */
     public Optional<String> optionalText(String... path) {
         JsonNode node = at(path);
         return node.isValueNode() && !node.isNull() ? Optional.of(node.asText()) : Optional.empty();
     }
 
-    /** The string map at a path (labels, annotations), in its order; empty where there is none. */
+    /**
+ * Returns the string map at a path, such as the labels, in unspecified order; empty if there is none.
+ */
     public Map<String, String> textMap(String... path) {
         JsonNode node = at(path);
         Map<String, String> entries = new LinkedHashMap<>();
@@ -116,7 +132,9 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         return ImmutableCopy.of(entries);
     }
 
-    /** The elements at a path; empty where there is no array. */
+    /**
+ * Returns the elements of the array at a path; empty if the path is missing.
+ */
     public List<JsonNode> items(String... path) {
         List<JsonNode> items = new ArrayList<>();
         at(path).forEach(items::add);
@@ -143,13 +161,15 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         return text("metadata", "uid");
     }
 
-    /** When the object was created; empty where it does not say. */
+    /**
+ * Returns {@code metadata.creationTimestamp}, if it is set.
+ */
     public Optional<Instant> createdAt() {
         String text = text("metadata", "creationTimestamp");
         try {
             return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
         } catch (DateTimeParseException e) {
-            throw new DocumentException("metadata.creationTimestamp", "is no time: " + text);
+            throw new DocumentException("metadata.creationTimestamp", "is not a valid timestamp: " + text);
         }
     }
 
@@ -161,28 +181,32 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         return textMap("metadata", "annotations");
     }
 
-    /** Whether {@code path} holds a value other than null. */
+    /**
+ * Returns true if the path has a value other than null.
+ */
     public boolean has(String... path) {
         JsonNode node = at(path);
         return !(node instanceof MissingNode) && !node.isNull();
     }
 
-    /** A changed copy: {@code change} gets a deep copy of the content to work on. */
+    /**
+ * Returns a new document made by applying {@code change} to a deep copy of the content.
+ */
     public Document edit(Consumer<ObjectNode> change) {
         ObjectNode copy = mutableCopy();
         change.accept(copy);
         return new TreeDocument(copy);
     }
 
-    /** A deep copy of the content that the caller may change. */
+    /**
+ * Returns a deep copy of the content that the caller may modify.
+ */
     public abstract ObjectNode mutableCopy();
 
     /**
-     * The part at {@code path} read as a value of the model.
-     *
-     * @throws DocumentException when it does not have the shape of {@code type}; names the field
-     *     from the document's root
-     */
+ * Decodes the value at a path into a model type.
+ * @throws DocumentException if it is not a valid {@code type}; the field path starts at the document's root
+ */
     public <T> T read(Class<T> type, String... path) {
         try {
             return Json.read(at(path), type);
@@ -192,11 +216,9 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
     }
 
     /**
-     * The whole as a value of the model. Many look at the same stored object, so that the value is
-     * made once and shared for as long as somebody uses it.
-     *
-     * @param reader makes an immutable value, the same each time
-     */
+ * Decodes the whole document and caches the result in a weak reference, so that the many readers of one stored object share it.
+ * @param reader a deterministic decoder that returns an immutable value
+ */
     public <T> T as(Class<T> type, Function<Document, T> reader) {
         WeakReference<Object> known = reading;
         Object value = known == null ? null : known.get();
@@ -208,13 +230,14 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         return made;
     }
 
-    /** UTF-8 JSON without insignificant white space, fields in their stored order. */
+    /**
+ * Returns compact UTF-8 JSON, with the fields in their stored order.
+ */
     public abstract byte[] toBytes();
 
     /**
-     * What the document weighs in memory, roughly: a pure function of the JSON, the same on every
-     * machine and whatever holds it.
-     */
+ * Returns the approximate size in bytes: the length of all keys and strings, plus a constant for each value. It depends only on the JSON, so it is the same on every machine and in both forms.
+ */
     public abstract long weight();
 
     /**
@@ -232,13 +255,15 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
     abstract int values();
 
     /**
-     * Whether both are the same JSON. Unlike for {@link #equals}, a number is its value: 1 is 1.0.
-     */
+ * Returns true if both documents have the same content. Unlike {@link #equals}, it compares numbers by value, so 1 equals 1.0.
+ */
     public boolean isSameJson(Document other) {
         return equals(other) || root().equals(Document::compare, other.root());
     }
 
-    /** As {@link #toBytes()}, as text. */
+    /**
+ * Returns the JSON of {@link #toBytes()} as a string.
+ */
     public String toJson() {
         return new String(toBytes(), StandardCharsets.UTF_8);
     }
@@ -250,7 +275,9 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
         return one.equals(other) ? 0 : 1;
     }
 
-    /** Equal fields in any order; a whole number does not equal a fraction. */
+    /**
+ * Compares the content, ignoring field order. An integer never equals a floating-point number.
+ */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other
@@ -263,9 +290,8 @@ public abstract sealed class Document permits TreeDocument, PackedDocument {
     }
 
     /**
-     * For people, who may find it in a log or a message: a Secret is named only. Programs use
-     * {@link #toJson()}.
-     */
+ * Returns the JSON for logs and messages, or only the name if the object is a Secret. Use {@link #toJson()} to serialize.
+ */
     @Override
     public String toString() {
         return kind().equals("Secret")

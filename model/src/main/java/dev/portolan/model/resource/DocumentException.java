@@ -1,8 +1,7 @@
 package dev.portolan.model.resource;
 
 /**
- * A document that does not parse, or does not have the shape asked for. The message names the field
- * and what is wrong.
+ * A JSON document is malformed or does not match the expected type. The message names the field and the problem.
  */
 public final class DocumentException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -16,19 +15,22 @@ public final class DocumentException extends RuntimeException {
     }
 
     /**
-     * The path of the field, as {@code spec.replicas.mode}; empty where the whole document is
-     * meant.
-     */
+ * Returns the field's path, such as {@code spec.replicas.mode}; empty if the problem concerns the whole document.
+ */
     public String field() {
         return field;
     }
 
-    /** What is wrong, without the field. */
+    /**
+ * Returns the message without the field's path.
+ */
     public String problem() {
         return problem;
     }
 
-    /** The same, for a document in which this one is the part at {@code parent}. */
+    /**
+ * Returns the exception with {@code parent} prepended to the field's path.
+ */
     DocumentException below(String parent) {
         if (parent.isEmpty()) {
             return this;

@@ -20,11 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The one JSON codec of the model: records to objects and back. Thread-safe. */
+/**
+ * The shared Jackson codec that converts between model records and JSON. Thread-safe.
+ */
 public final class Json {
     private static final JsonMapper MAPPER =
             JsonMapper.builder(
-                            // Virtual threads are too many and too short to keep buffers each.
+                            // A shared buffer pool: virtual threads are too numerous and
+                            // short-lived for thread-local buffers.
                             JsonFactory.builder()
                                     .recyclerPool(JsonRecyclerPools.sharedBoundedPool())
                                     .build())
@@ -41,31 +44,38 @@ public final class Json {
 
     private Json() {}
 
-    /** The mapper behind the codec; it must not be reconfigured. */
+    /**
+ * Returns the shared mapper, which must not be reconfigured.
+ */
     public static JsonMapper mapper() {
         return MAPPER;
     }
 
-    /** A value of the model as a document. */
+    /**
+ * Encodes a value as a document.
+ */
     public static Document document(Object value) {
         return Document.owning(tree(value));
     }
 
-    /** A value of the model as a fresh tree that the caller owns. */
+    /**
+ * Encodes a value as a new tree that the caller may modify.
+ */
     public static ObjectNode tree(Object value) {
         return MAPPER.valueToTree(value);
     }
 
-    /** A list of values of the model as a fresh tree that the caller owns. */
+    /**
+ * Encodes a list as a new array node that the caller may modify.
+ */
     public static JsonNode array(List<?> values) {
         return MAPPER.valueToTree(values);
     }
 
     /**
-     * Reads a tree as a value of the model.
-     *
-     * @throws DocumentException naming the field that does not fit
-     */
+ * Decodes a tree. A missing node is treated as an empty object.
+ * @throws DocumentException if a field is invalid
+ */
     public static <T> T read(JsonNode node, Class<T> type) {
         return read(
                 type,
@@ -74,12 +84,16 @@ public final class Json {
                                 node.isMissingNode() ? MAPPER.createObjectNode() : node, type));
     }
 
-    /** As {@link #read(JsonNode, Class)}, from text. */
+    /**
+ * Decodes UTF-8 JSON, like {@link #read(JsonNode, Class)}.
+ */
     static <T> T read(byte[] json, Class<T> type) {
         return read(type, () -> MAPPER.readValue(json, type));
     }
 
-    /** One of Jackson's ways to a value. */
+    /**
+ * A Jackson call whose exceptions are translated to {@link DocumentException}.
+ */
     private interface Reading<T> {
         @Nullable T read() throws IOException;
     }
@@ -101,13 +115,15 @@ public final class Json {
     }
 
     /**
-     * A list that is never null: what absent and empty lists become in the records of the model.
-     */
+ * Returns an immutable copy, or an empty list for null. Record constructors use it for absent JSON fields.
+ */
     public static <T> List<T> listOrEmpty(@Nullable List<T> list) {
         return list == null ? List.of() : List.copyOf(list);
     }
 
-    /** A map that is never null: what absent and empty maps become in the records of the model. */
+    /**
+ * Returns an immutable copy, or an empty map for null. Record constructors use it for absent JSON fields.
+ */
     public static <K, V> Map<K, V> mapOrEmpty(@Nullable Map<K, V> map) {
         return map == null ? Map.of() : ImmutableCopy.of(map);
     }
@@ -130,7 +146,7 @@ public final class Json {
         try {
             return MAPPER.writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree does not serialise", e);
+            throw new IllegalStateException("cannot serialize a JSON tree", e);
         }
     }
 

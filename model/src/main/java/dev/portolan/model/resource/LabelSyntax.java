@@ -2,7 +2,9 @@ package dev.portolan.model.resource;
 
 import java.util.regex.Pattern;
 
-/** What Kubernetes takes for a label; annotations have keys of the same kind, and any value. */
+/**
+ * The syntax of Kubernetes label keys and values. Annotation keys have the same syntax; annotation values are unrestricted.
+ */
 public final class LabelSyntax {
     private static final int LONGEST_PREFIX = 253;
     private static final int LONGEST_KEY = LONGEST_PREFIX + 1 + 63;
@@ -15,9 +17,11 @@ public final class LabelSyntax {
 
     private LabelSyntax() {}
 
-    /** {@code tier}, or {@code example.com/tier}. */
+    /**
+ * Returns true for a valid key, such as {@code tier} or {@code example.com/tier}.
+ */
     public static boolean isKey(String key) {
-        // The length comes first: the pattern recurses once for every dot.
+        // Check the length first, because the pattern recurses once for every dot.
         return key.length() <= LONGEST_KEY
                 && key.indexOf('/') <= LONGEST_PREFIX
                 && KEY.matcher(key).matches();

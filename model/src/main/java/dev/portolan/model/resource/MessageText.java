@@ -7,15 +7,16 @@ public final class MessageText {
 
     private MessageText() {}
 
-    /** Cuts a message to 2,048 characters. */
+    /**
+ * Truncates a message to 2,048 characters.
+ */
     public static String abbreviate(String message) {
         return abbreviate(message, MAX_CHARACTERS);
     }
 
     /**
-     * Cuts a message to {@code maxCharacters}, the ellipsis included, and never inside a code
-     * point.
-     */
+ * Truncates a message to {@code maxCharacters}, including the ellipsis, without splitting a code point.
+ */
     public static String abbreviate(String message, int maxCharacters) {
         if (message.length() <= maxCharacters) {
             return message;

@@ -5,12 +5,16 @@ import com.fasterxml.jackson.annotation.JsonValue;
 
 import org.jspecify.annotations.Nullable;
 
-/** A namespace, or {@link #NONE} for objects of the whole federation. */
+/**
+ * The name of a Kubernetes namespace, or {@link #NONE} for cluster-scoped objects.
+ */
 public record Namespace(@JsonValue String name) implements Comparable<Namespace> {
     /** The namespace of cluster-scoped objects. */
     public static final Namespace NONE = new Namespace("");
 
-    /** Portolan's own; never carried to members. */
+    /**
+ * Portolan's own namespace, which is never propagated to member clusters.
+ */
     public static final Namespace SYSTEM = new Namespace("portolan-system");
 
     @JsonCreator
@@ -18,7 +22,9 @@ public record Namespace(@JsonValue String name) implements Comparable<Namespace>
         return name.isEmpty() ? NONE : new Namespace(name);
     }
 
-    /** Whether objects in here belong to the whole federation. */
+    /**
+ * Returns true for the cluster scope.
+ */
     public boolean isNone() {
         return name.isEmpty();
     }
@@ -34,9 +40,8 @@ public record Namespace(@JsonValue String name) implements Comparable<Namespace>
     }
 
     /**
-     * Written out: a name server compares these from its first question on, and it is compiled
-     * sooner.
-     */
+ * Compares by name. Handwritten because the DNS server calls it from the first query on, and the JIT compiles it sooner than a record's generated method.
+ */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Namespace namespace && namespace.name.equals(name);

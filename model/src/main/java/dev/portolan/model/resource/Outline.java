@@ -1,24 +1,21 @@
 package dev.portolan.model.resource;
 
 /**
- * What can be said of JSON without keeping it parsed. The same for the same JSON, in whatever order
- * its fields stand and however its numbers and characters are written: replicas decide by it, and
- * may hold equal documents in different words.
- *
+ * The size and hash of a JSON document, computed without building a tree. The summary is independent of field order, number notation and string escapes, because state machine replicas base decisions on it and may hold different encodings of one document.
  * @param weight see {@link Document#weight}
- * @param fingerprint differs for nearly all documents that differ
+ * @param fingerprint a hash of the content
  * @param values the number of JSON values
  */
 record Outline(long weight, int fingerprint, int values) {
-    /** What a value weighs beside its characters. */
+    /**
+ * The weight of each JSON value in addition to its characters.
+ */
     static final int PER_VALUE = 16;
 
     /**
-     * Of UTF-8 JSON without white space.
-     *
-     * @throws DocumentException when it is no object or has no structure; what looks right is not
-     *     proven to be valid
-     */
+ * Summarizes UTF-8 JSON without whitespace. This is not a full validation.
+ * @throws DocumentException if the input is not an object or its structure is corrupt
+ */
     static Outline of(byte[] json) {
         return new OutlineReader(json).read();
     }

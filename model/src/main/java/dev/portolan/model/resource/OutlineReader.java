@@ -5,9 +5,13 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** Finds the {@link Outline} of written JSON in one pass that keeps nothing. */
+/**
+ * A single-use scanner that computes the {@link Outline} of compact JSON in one pass, without building a tree. Each {@code scan} method consumes input and returns its hash.
+ */
 final class OutlineReader {
-    /** As deep as the parser goes. */
+    /**
+ * The same nesting limit as Jackson's parser.
+ */
     private static final int DEEPEST = 1000;
 
     private static final VarHandle EIGHT =
@@ -15,10 +19,12 @@ final class OutlineReader {
     private static final long ONES = 0x0101010101010101L;
     private static final long HIGH = 0x8080808080808080L;
 
-    /** More digits may not fit a long. */
+    /**
+ * The number of decimal digits that always fit in a long.
+ */
     private static final int DIGITS = 18;
 
-    // Begin the fingerprints of the kinds of values.
+    // Hash seeds, one for each JSON type.
     private static final int NULL = 0x2545F491;
     private static final int TRUE = 0x4F6CDD1D;
     private static final int FALSE = 0x61C88647;
@@ -48,7 +54,7 @@ final class OutlineReader {
             }
             return new Outline(weight, fingerprint, values);
         } catch (IndexOutOfBoundsException e) {
-            throw new DocumentException("", "is JSON that ends too early");
+            throw new DocumentException("", "is truncated JSON");
         }
     }
 
@@ -62,12 +68,14 @@ final class OutlineReader {
             case 't' -> skip(4, TRUE);
             case 'f' -> skip(5, FALSE);
             case 'n' -> skip(4, NULL);
-            // 0.0 is added to make one of both zeros.
+            // Adding 0.0 turns -0.0 into 0.0.
             default -> mix(Double.hashCode(number() + 0.0) ^ NUMBER);
         };
     }
 
-    /** A sum over the fields, so that their order does not matter. */
+    /**
+ * Hashes an object as the sum over its fields, so that their order does not matter.
+ */
     private int object() {
         descend();
         int sum = OBJECT;
@@ -105,6 +113,9 @@ final class OutlineReader {
         }
     }
 
+/**
+ * Consumes a comma or the closing bracket, and returns true for a comma.
+ */
     private boolean goesOn(char end) {
         byte found = json[next++];
         if (found != ',' && found != end) {
@@ -124,7 +135,9 @@ final class OutlineReader {
         return fingerprint;
     }
 
-    /** Goes past a string; its hash is that of {@link String#hashCode}. */
+    /**
+ * Consumes a string and returns the {@link String#hashCode} of its decoded value.
+ */
     private int text() {
         expect('"');
         int hash = 0;
@@ -144,7 +157,9 @@ final class OutlineReader {
         }
     }
 
-    /** Takes eight characters at a time while all of them stand for themselves. */
+    /**
+ * Hashes eight bytes at a time, until they contain a quote, a backslash or a non-ASCII byte.
+ */
     private int plain(int before) {
         int hash = before;
         int at = next;
@@ -153,7 +168,7 @@ final class OutlineReader {
             if (((eight & HIGH) | has(eight, '"') | has(eight, '\\')) != 0) {
                 break;
             }
-            // 31 to the powers of 8 to 1, as an int has them.
+            // The factors are 31^8 down to 31^1, modulo 2^32.
             hash =
                     hash * -1807454463
                             + json[at] * 1742810335
@@ -170,7 +185,9 @@ final class OutlineReader {
         return hash;
     }
 
-    /** Not zero if one of eight bytes is {@code wanted}. */
+    /**
+ * Returns a non-zero value if any byte of the word equals {@code expected}.
+ */
     private static long has(long eight, char wanted) {
         long zeroWhereFound = eight ^ (ONES * wanted);
         return (zeroWhereFound - ONES) & ~zeroWhereFound & HIGH;
@@ -255,7 +272,7 @@ final class OutlineReader {
     }
 
     private DocumentException damaged() {
-        return new DocumentException("", "is no JSON at byte " + next);
+        return new DocumentException("", "is malformed JSON at byte " + next);
     }
 
     private static int mix(int hash) {

@@ -8,9 +8,7 @@ import java.lang.ref.WeakReference;
 import java.util.Arrays;
 
 /**
- * A document as it is stored: a tree takes several times the memory of its text, and most nodes
- * never look inside most objects. The tree lives for as long as somebody uses it, at least until
- * the next garbage collection, and is parsed again when it is needed later.
+ * A document backed by serialized JSON, used for stored objects. A tree takes several times the memory of its text, and most control nodes never read most objects. So the tree is parsed on demand and cached only in a weak reference.
  */
 final class PackedDocument extends Document {
     private final byte[] json;
@@ -18,7 +16,9 @@ final class PackedDocument extends Document {
     private final int fingerprint;
     private final int values;
 
-    /** Volatile, since a tree has fields that are not final. */
+    /**
+ * The cached tree. Volatile for safe publication, because tree nodes have non-final fields.
+ */
     private volatile @Nullable WeakReference<ObjectNode> tree;
 
     PackedDocument(byte[] json) {
@@ -40,7 +40,9 @@ final class PackedDocument extends Document {
         return parsed;
     }
 
-    /** The whole is read from the text, without a tree in between. */
+    /**
+ * Decodes a whole document directly from the bytes, unless a tree is cached.
+ */
     @Override
     public <T> T read(Class<T> type, String... path) {
         return path.length == 0 && known() == null ? Json.read(json, type) : super.read(type, path);

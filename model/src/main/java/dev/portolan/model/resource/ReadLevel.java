@@ -1,14 +1,20 @@
 package dev.portolan.model.resource;
 
-/** How fresh a read must be (DESIGN rule 5). */
+/**
+ * The consistency level of a read from the {@link ResourceStore}.
+ */
 public sealed interface ReadLevel {
     /** Reflects every write that was acknowledged before the read began. */
     record Linearizable() implements ReadLevel {}
 
-    /** This node's own copy, as it is. */
+    /**
+ * Reads this node's replica of the state, which may be stale.
+ */
     record Local() implements ReadLevel {}
 
-    /** This node's own copy, once it has reached {@code revision}. */
+    /**
+ * Reads this node's replica once it has reached {@code revision}.
+ */
     record NotOlderThan(Revision revision) implements ReadLevel {}
 
     ReadLevel LINEARIZABLE = new Linearizable();

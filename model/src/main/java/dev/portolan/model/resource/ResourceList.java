@@ -3,8 +3,7 @@ package dev.portolan.model.resource;
 import java.util.List;
 
 /**
- * Objects in the order of their keys, all as they were at {@code revision}: the point from which to
- * watch.
+ * The result of a list request: the objects as of {@code revision}, sorted by key. A watch can continue from that revision.
  */
 public record ResourceList(Revision revision, List<StoredObject> items) {
     public ResourceList {

@@ -4,40 +4,42 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A versioned store of objects with one history: the control cluster's replicated state, or a
- * simulated member's memory. Blocking; meant for virtual threads. Safe for use by many threads.
+ * A versioned object store with transactions and watches, in the role that etcd has in Kubernetes. It is backed by the control cluster's replicated state, or by memory in a simulated member cluster.
+ * 
+ * <p>Thread-safe. Calls block, and are meant for virtual threads.
  */
 public interface ResourceStore {
-    /** The newest revision in this node's own copy. */
+    /**
+ * Returns the latest revision that this node has applied.
+ */
     Revision revision();
 
     /**
-     * @throws StoreException when the read cannot be served at that level
-     */
+ * Returns an object, if it exists.
+ * @throws StoreException if the read cannot be served at that consistency level
+ */
     Optional<StoredObject> get(ResourceKey key, ReadLevel level);
 
     /**
-     * All objects of a type, in one namespace or ({@link Namespace#NONE}) in all.
-     *
-     * @throws StoreException when the read cannot be served at that level
-     */
+ * Lists the objects of a type in one namespace or, for {@link Namespace#NONE}, in all.
+ * @throws StoreException if the read cannot be served at that consistency level
+ */
     ResourceList list(ResourceType type, Namespace namespace, ReadLevel level);
 
     /**
-     * As {@link #list}, as it was at a past revision.
-     *
-     * @throws StoreException with {@link StoreException.Reason#EXPIRED} when that is no longer
-     *     known
-     */
+ * Lists the objects as of a past revision.
+ * @throws StoreException with {@link StoreException.Reason#EXPIRED} if that revision has been compacted
+ */
     ResourceList listAt(ResourceType type, Namespace namespace, Revision revision);
 
-    /** Every type that has an object. */
+    /**
+ * Returns the types that have at least one object.
+ */
     List<ResourceType> types();
 
     /**
-     * Whether somebody can say now what the newest state is: a read of anything at all, if it must
-     * be of that, needs a quorum. May wait for some seconds.
-     */
+ * Returns true if a quorum is available, as probed by a linearizable read. May block for seconds.
+ */
     default boolean hasQuorum() {
         try {
             get(
@@ -50,35 +52,32 @@ public interface ResourceStore {
     }
 
     /**
-     * Carries out all writes, or none. Returns after the change is durable and visible in this
-     * node's own copy. A key may stand in one write of the transaction only.
-     *
-     * @throws StoreException when there was no outcome; see its reason
-     */
+ * Applies all writes atomically, and returns once they are durable and visible on this node. Each key may occur only once in a transaction.
+ * @throws StoreException if the write failed or its outcome is unknown; see the reason
+ */
     WriteOutcome write(List<Write> transaction);
 
-    /** A transaction of one write. */
+    /**
+ * Applies a transaction of one write.
+ */
     default WriteOutcome write(Write write) {
         return write(List.of(write));
     }
 
     /**
-     * Sends every change after {@code from} to {@code listener}, until closed.
-     *
-     * @param types what to watch; empty for everything
-     * @param namespace one namespace, or {@link Namespace#NONE} for all
-     * @throws StoreException with {@link StoreException.Reason#EXPIRED} when the history does not
-     *     reach back to it
-     */
+ * Sends every change after {@code from} to {@code listener} until the subscription is closed.
+ * @param types the types to watch; empty for all
+ * @param namespace one namespace, or {@link Namespace#NONE} for all
+ * @throws StoreException with {@link StoreException.Reason#EXPIRED} if {@code from} has been compacted
+ */
     Subscription watch(
             List<ResourceType> types, Namespace namespace, Revision from, WatchListener listener);
 
     /** A running watch. */
     interface Subscription extends AutoCloseable {
         /**
-         * Ends the watch; the listener is not called after this returns, except by a call under
-         * way.
-         */
+ * Ends the watch. No listener call starts after this returns, but one in progress may still finish.
+ */
         @Override
         void close();
     }

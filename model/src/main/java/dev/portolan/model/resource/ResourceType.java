@@ -1,9 +1,7 @@
 package dev.portolan.model.resource;
 
 /**
- * A kind of stored object: its API group ({@code ""} for the core group) and its plural name, as in
- * {@code apps/deployments}. Versions are not part of it: every stored object keeps its own
- * apiVersion.
+ * The type of a stored object, like Kubernetes' {@code GroupResource}: an API group ({@code ""} for the core group) and a plural name. It has no version, because every stored object keeps its own apiVersion.
  */
 public record ResourceType(String group, String plural) implements Comparable<ResourceType> {
     public static final String PORTOLAN_GROUP = "portolan.dev";
@@ -74,7 +72,9 @@ public record ResourceType(String group, String plural) implements Comparable<Re
     public static final ResourceType DNS_ENDPOINTS =
             new ResourceType("externaldns.k8s.io", "dnsendpoints");
 
-    /** Lives in members only: the role that a member's agent has for one group of volumes. */
+    /**
+ * Exists only in member clusters, where it gives the agent its replication role for one group of volumes.
+ */
     public static final ResourceType VOLUME_GROUPS =
             new ResourceType(PORTOLAN_GROUP, "volumegroups");
 
@@ -99,7 +99,9 @@ public record ResourceType(String group, String plural) implements Comparable<Re
         return byGroup != 0 ? byGroup : plural.compareTo(other.plural);
     }
 
-    /** {@code deployments.apps}, or {@code services} for the core group: as kubectl prints it. */
+    /**
+ * Returns the name as kubectl prints it: {@code deployments.apps}, or {@code services} for the core group.
+ */
     @Override
     public String toString() {
         return group.isEmpty() ? plural : plural + "." + group;

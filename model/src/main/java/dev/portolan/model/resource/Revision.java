@@ -4,25 +4,24 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * A point in the one history of the store: +1 for every object changed. It is Kubernetes'
- * resourceVersion, what a plan is based on, and the DNS serial; it is neither the log's index nor
- * the leader's term.
+ * A position in the store's history, which increases by one for every changed object. It serves as the Kubernetes resourceVersion, the basis of scheduling plans and the DNS zone serial. It is distinct from the Raft log index and term.
  */
 public record Revision(long value) implements Comparable<Revision> {
-    /** Before the first change. */
+    /**
+ * The revision before the first change.
+ */
     public static final Revision ZERO = new Revision(0);
 
     public Revision {
         if (value < 0) {
-            throw new IllegalArgumentException("a revision is not negative: " + value);
+            throw new IllegalArgumentException("a revision must not be negative: " + value);
         }
     }
 
     /**
-     * Reads a resourceVersion.
-     *
-     * @throws IllegalArgumentException when it is not a whole number
-     */
+ * Parses a resourceVersion.
+ * @throws IllegalArgumentException if it is not a non-negative integer
+ */
     @JsonCreator
     public static Revision parse(String resourceVersion) {
         try {

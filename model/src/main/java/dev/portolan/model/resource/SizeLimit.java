@@ -2,7 +2,9 @@ package dev.portolan.model.resource;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-/** Size checks for the parts of an object that the control loops compute on. */
+/**
+ * Size checks for the parts of an API object that the control loops process, which bound the work that one object can cause.
+ */
 public final class SizeLimit {
     private SizeLimit() {}
 

@@ -1,22 +1,36 @@
 package dev.portolan.model.resource;
 
-/** The store cannot answer. */
+/**
+ * A failed or timed-out operation of the {@link ResourceStore}.
+ */
 public final class StoreException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What the caller may conclude. */
+    /**
+ * The cause of the failure, which determines whether a retry is safe.
+ */
     public enum Reason {
-        /** No quorum or no leader in time; nothing was done. */
+        /**
+ * No leader or quorum was available in time. The operation had no effect.
+ */
         UNAVAILABLE,
-        /** A write timed out: it may or may not take effect. Never to be retried blindly. */
+        /**
+ * A write timed out and may or may not take effect. Check the state before retrying it.
+ */
         AMBIGUOUS,
-        /** The revision asked for is older than the history that is kept (HTTP 410). */
+        /**
+ * The requested revision has been compacted (HTTP 410).
+ */
         EXPIRED,
-        /** The write is larger than the store takes. */
+        /**
+ * The write exceeds the store's maximum size.
+ */
         TOO_LARGE,
         /** The store is closed. */
         CLOSED,
-        /** The write would exceed a storage limit; nothing was done. */
+        /**
+ * The write would exceed a storage limit and had no effect.
+ */
         QUOTA_EXCEEDED
     }
 

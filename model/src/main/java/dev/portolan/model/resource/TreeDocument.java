@@ -3,11 +3,15 @@ package dev.portolan.model.resource;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** A document that was made or parsed here. */
+/**
+ * A document backed by a Jackson tree, used for objects that were built, edited or parsed in this process.
+ */
 final class TreeDocument extends Document {
     private final ObjectNode root;
 
-    /** Zero until it is first needed. */
+    /**
+ * The cached size; zero until it is first computed.
+ */
     private volatile long memoryBytes;
 
     TreeDocument(ObjectNode root) {

@@ -3,11 +3,10 @@ package dev.portolan.model.resource;
 import java.util.Optional;
 
 /**
- * One change of one object, in the order of revisions. The same instance goes to every watcher.
- *
- * @param revision the revision of the change; for a removal it is later than that of {@code object}
- * @param object the new state, or the last one of a removed object
- * @param previous the state before, so that a selector can tell what enters and leaves it
+ * A change to one stored object. Events arrive in revision order, and all watchers share the same instance.
+ * @param revision the revision of the change; for a deletion, it is later than that of {@code object}
+ * @param object the new state, or the last state of a deleted object
+ * @param previous the state before the change, so that a filtered watch can detect objects that start or stop matching
  */
 public record WatchEvent(
         Type type, Revision revision, StoredObject object, Optional<StoredObject> previous) {

@@ -3,14 +3,16 @@ package dev.portolan.model.resource;
 import java.util.List;
 
 /**
- * Receives changes. Called by one thread at a time, in order, never while the store holds a lock; a
- * listener that falls behind by more than the store's bound is closed with {@link
- * StoreException.Reason#EXPIRED}.
+ * The callback of a watch on the {@link ResourceStore}. Calls arrive in order, one at a time, and never while the store holds a lock. A listener that falls too far behind is closed with {@link StoreException.Reason#EXPIRED}.
  */
 public interface WatchListener {
-    /** Changes of consecutive revisions that match the watch; never empty. */
+    /**
+ * Receives the next batch of matching changes, which is never empty.
+ */
     void onEvents(List<WatchEvent> events);
 
-    /** The watch is over; nothing follows. The watcher lists again and starts from there. */
+    /**
+ * Signals the end of the watch; no further calls follow. To resume, list again and watch from the list's revision.
+ */
     void onClosed(StoreException reason);
 }

@@ -2,7 +2,9 @@ package dev.portolan.model.resource;
 
 import java.util.List;
 
-/** What became of a transaction: all of it or nothing. */
+/**
+ * The result of a store transaction. Every result except {@link Written} means that nothing changed.
+ */
 public sealed interface WriteOutcome {
     /**
      * Every write is durable.
@@ -16,7 +18,9 @@ public sealed interface WriteOutcome {
             objects = List.copyOf(objects);
         }
 
-        /** The outcome of a transaction with one write. */
+        /**
+ * Returns the object of a transaction that had exactly one write.
+ */
         public StoredObject only() {
             if (objects.size() != 1) {
                 throw new IllegalStateException("expected one object, found " + objects.size());
@@ -25,10 +29,14 @@ public sealed interface WriteOutcome {
         }
     }
 
-    /** A create found the object in place. */
+    /**
+ * A create failed because the object exists.
+ */
     record AlreadyExists(StoredObject existing) implements WriteOutcome {}
 
-    /** An update or delete found nothing. */
+    /**
+ * An update or delete failed because the object does not exist.
+ */
     record NotFound(ResourceKey key) implements WriteOutcome {}
 
     /** The object is not at the expected revision. */

@@ -1,6 +1,5 @@
 /**
- * Stored objects: their names, their immutable content, the one history that they share, and the
- * port to a versioned store of them.
+ * Stored API objects: their keys, immutable JSON content and revisions, and the interface of the versioned store that holds them.
  */
 @NullMarked
 package dev.portolan.model.resource;

@@ -22,19 +22,15 @@ public final class ExportConflicts {
     private ExportConflicts() {}
 
     /**
-     * One member's export.
-     *
-     * @param since when the export was made: its age
-     * @param seen the revision at which the federation first saw the service there, for exports of
-     *     one age
-     */
+ * One member cluster's export of the service.
+ * @param since the creation time of the export
+ * @param seen the revision at which the federation first saw the service in that member; breaks ties between equally old exports
+ */
     public record Export(Instant since, Revision seen, MemberService.Spec spec) {
         /**
-         * What a member exports of a service that it has; empty where it exports nothing. An export
-         * of the federation counts for every member, one of a member for itself.
-         *
-         * @param everywhere since when the federation has an export of this name, if it has one
-         */
+ * Returns a member's export of a service; empty if the service is not exported or has no addresses. A ServiceExport in the control cluster applies to all members, and one in a member applies only there.
+ * @param everywhere the creation time of the control cluster's ServiceExport, if there is one
+ */
         public static Optional<Export> of(
                 Optional<Instant> everywhere, Revision seen, MemberService.Spec spec) {
             return spec.hasAddresses()
@@ -43,10 +39,8 @@ public final class ExportConflicts {
         }
 
         /**
-         * Since when a member exports a service that it has; empty where it does not.
-         *
-         * @param own since when the member has an export of its own, if it has one
-         */
+ * Returns the earlier creation time of the control cluster's and the member's ServiceExport; empty if neither exists.
+ */
         public static Optional<Instant> age(Optional<Instant> everywhere, Optional<Instant> own) {
             if (everywhere.isEmpty() || own.isEmpty()) {
                 return everywhere.isEmpty() ? own : everywhere;
@@ -77,28 +71,27 @@ public final class ExportConflicts {
             this.reason = reason;
         }
 
-        /** The condition's reason, as the MCS API has it. */
+        /**
+ * Returns the reason of the Conflict condition, as the Multi-Cluster Services API defines it.
+ */
         public String reason() {
             return reason;
         }
     }
 
     /**
-     * An export that differs from an older one.
-     *
-     * @param cluster the newer export's member
-     * @param oldest the member whose export wins
-     * @param message for people: what differs, and what is served
-     */
+ * An export that differs from an older one.
+ * @param cluster the newer export's member
+ * @param oldest the member whose export wins
+ * @param message a description of the difference and of the value that is served
+ */
     public record Conflict(ClusterName cluster, ClusterName oldest, Field field, String message) {}
 
     /**
-     * The merged service, and the conflicts between its exports.
-     *
-     * @param sessionAffinitySeconds for how long a client stays at one endpoint; empty where it
-     *     does not
-     * @param metadata of the imports
-     */
+ * The merged service, and the conflicts between its exports.
+ * @param sessionAffinitySeconds the timeout of ClientIP session affinity; empty without affinity
+ * @param metadata the labels and annotations for the ServiceImports
+ */
     public record Resolution(
             boolean headless,
             List<ServicePort> ports,
@@ -111,7 +104,9 @@ public final class ExportConflicts {
             conflicts = List.copyOf(conflicts);
         }
 
-        /** Whether a member's export is left out because it is of another type. */
+        /**
+ * Returns true if a member's export is ignored because its type differs from the oldest export's.
+ */
         public boolean excludes(ClusterName cluster) {
             return conflicts.stream()
                     .anyMatch(c -> c.field() == Field.TYPE && c.cluster().equals(cluster));
@@ -142,11 +137,12 @@ public final class ExportConflicts {
     }
 
     /**
-     * @throws IllegalArgumentException when there is no export
-     */
+ * Merges the exports of one service.
+ * @throws IllegalArgumentException if the list is empty
+ */
     public static Resolution resolve(List<Export> exports) {
         if (exports.isEmpty()) {
-            throw new IllegalArgumentException("a service without exports has no type");
+            throw new IllegalArgumentException("cannot resolve a service without exports");
         }
         List<Export> byAge =
                 exports.stream()
@@ -176,7 +172,9 @@ public final class ExportConflicts {
                 conflicts);
     }
 
-    /** Kubernetes rejects a Service in which a port's name or number occurs twice. */
+    /**
+ * Adds the ports whose name and number are both new. Kubernetes rejects a Service in which either occurs twice.
+ */
     private static void mergePorts(Export export, List<ServicePort> merged) {
         for (ServicePort port : export.spec().ports()) {
             if (port.namesakeIn(merged).isEmpty() && merged.stream().noneMatch(port::hasNumberOf)) {
@@ -261,7 +259,9 @@ public final class ExportConflicts {
                         + " are left out");
     }
 
-    /** Session affinity needs a virtual address, so it does not apply to a headless service. */
+    /**
+ * Returns the session affinity timeout. Affinity needs a virtual IP, so it does not apply to a headless service.
+ */
     private static Optional<Integer> affinitySeconds(MemberService.Spec spec) {
         return spec.headless() ? Optional.empty() : spec.sessionAffinitySeconds();
     }

@@ -20,7 +20,9 @@ public record ExportedMetadata(Map<String, String> labels, Map<String, String> a
 
     private static final String OWN_DOMAIN = "portolan.dev/";
 
-    /** Each entry is copied into every member's report and into every import. */
+    /**
+ * Limits each map, because every entry is copied into every member's report and every import.
+ */
     private static final int MAX_ENTRIES = 64;
 
     private static final int MAX_VALUE_CHARACTERS = 4_096;
@@ -42,7 +44,9 @@ public record ExportedMetadata(Map<String, String> labels, Map<String, String> a
                         (key, value) -> isKey(key) && value.length() <= MAX_VALUE_CHARACTERS));
     }
 
-    /** The labels and annotations of an export that its imports cannot have, for people. */
+    /**
+ * Describes the labels and annotations that {@link #of} drops, for a status message.
+ */
     public static List<String> leftOut(Document export) {
         List<String> leftOut = new ArrayList<>();
         for (String field : List.of("exportedLabels", "exportedAnnotations")) {
@@ -89,7 +93,9 @@ public record ExportedMetadata(Map<String, String> labels, Map<String, String> a
         return kept;
     }
 
-    /** These, and what others add. */
+    /**
+ * Returns the union of both. This instance wins if a key occurs in both.
+ */
     public ExportedMetadata and(ExportedMetadata others) {
         return new ExportedMetadata(
                 merged(labels, others.labels), merged(annotations, others.annotations));

@@ -11,41 +11,50 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A name outside of the cluster set, public or private, for an exported service ({@code
- * portolan.dev/v1alpha1 GlobalName}): it stands for the gateways of the members that export it.
+ * A public or private DNS name outside {@code clusterset.local} for an exported service ({@code portolan.dev/v1alpha1 GlobalName}). It resolves to the gateways of the member clusters that export the service.
  */
 public record GlobalName(Namespace namespace, String name, Spec spec) {
     public static final String KIND = "GlobalName";
 
-    /** Which members a client is told. */
+    /**
+ * The load-balancing strategy that chooses the members in a DNS response.
+ */
     public enum Strategy {
-        /** All that are healthy, the nearest by measured latency first. */
+        /**
+ * All healthy members, lowest measured latency first.
+ */
         Nearest,
-        /** One, by chance, as often as its weight says. */
+        /**
+ * One member, chosen at random in proportion to its weight.
+ */
         Weighted,
-        /** The first of the list that is healthy. */
+        /**
+ * The first healthy member in the list.
+ */
         Failover,
-        /** One, the same for the same client's network as long as it is healthy. */
+        /**
+ * One member per client network, which stays the same while it is healthy.
+ */
         Sticky,
         /**
-         * Those for the client's country, else its continent, else those for no place; the nearest
-         * first.
-         */
+ * The members for the client's country, else for its continent, else those without a location; nearest first.
+ */
         Geo
     }
 
-    /** Where a client is, by a database of networks; codes in upper case, empty where not known. */
+    /**
+ * A client's location from a GeoIP database. The codes are in upper case, or empty if unknown.
+ */
     public record Place(String country, String continent) {
         public static final Place UNKNOWN = new Place("", "");
     }
 
     /**
-     * A member that may be answered.
-     *
-     * @param weight with {@link Strategy#Weighted}; 1 where it is absent
-     * @param countries that it is for with {@link Strategy#Geo}, by ISO 3166-1 ({@code GB})
-     * @param continents that it is for, as databases of networks have them ({@code EU})
-     */
+ * A member cluster that may appear in responses.
+ * @param weight the weight for {@link Strategy#Weighted}; 1 by default
+ * @param countries the ISO 3166-1 codes, such as {@code GB}, that it serves under {@link Strategy#Geo}
+ * @param continents the GeoIP continent codes, such as {@code EU}, that it serves
+ */
     public record Member(
             ClusterName cluster, int weight, List<String> countries, List<String> continents) {
         private static final Pattern COUNTRY = Pattern.compile("[A-Z]{2}");
@@ -58,15 +67,13 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
             for (String country : countries) {
                 if (!COUNTRY.matcher(country).matches()) {
                     throw new IllegalArgumentException(
-                            "a country has two letters, as GB, not \"" + country + "\"");
+                            "a country must be a two-letter code such as GB, not \"" + country + "\"");
                 }
             }
             for (String continent : continents) {
                 if (!CONTINENTS.contains(continent)) {
                     throw new IllegalArgumentException(
-                            "a continent is one of AF, AN, AS, EU, NA, OC and SA, not \""
-                                    + continent
-                                    + "\"");
+                            "a continent must be one of AF, AN, AS, EU, NA, OC and SA, not \"" + continent + "\"");
                 }
             }
             if (weight < 0) {
@@ -89,14 +96,12 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
     }
 
     /**
-     * What is asked for.
-     *
-     * @param hostname the whole name, as {@code shop.example.org}; in lower case
-     * @param service an exported service of the same namespace
-     * @param members that may be answered, in the order of {@link Strategy#Failover}; empty for all
-     *     that export the service
-     * @param ttl of the answers, in seconds; 30 where it is absent
-     */
+ * The name and its routing.
+ * @param hostname the fully qualified name in lower case, such as {@code shop.example.org}
+ * @param service an exported Service in the same namespace
+ * @param members the eligible members, in priority order for {@link Strategy#Failover}; empty for all that export the service
+ * @param ttl the TTL of the records in seconds; 30 by default
+ */
     public record Spec(
             String hostname, String service, Strategy strategy, List<Member> members, int ttl) {
         private static final Pattern HOSTNAME =
@@ -111,12 +116,10 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
             hostname = DnsEndpoint.canonicalName(hostname == null ? "" : hostname);
             if (!HOSTNAME.matcher(hostname).matches()) {
                 throw new IllegalArgumentException(
-                        "hostname must be a whole DNS name, as shop.example.org, not \""
-                                + hostname
-                                + "\"");
+                        "hostname must be a fully qualified DNS name such as shop.example.org, not \"" + hostname + "\"");
             }
             if (service == null || service.isEmpty()) {
-                throw new IllegalArgumentException("service is missing: the name of an export");
+                throw new IllegalArgumentException("service is missing: set it to the name of an exported Service");
             }
             strategy = strategy == null ? Strategy.Nearest : strategy;
             members = Json.listOrEmpty(members);
@@ -127,11 +130,11 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
             }
             if (strategy == Strategy.Failover && members.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "Failover needs members, in the order in which they are to be used");
+                        "the strategy Failover needs members, in priority order");
             }
             if (strategy == Strategy.Geo && members.stream().noneMatch(Member::isForPlaces)) {
                 throw new IllegalArgumentException(
-                        "Geo needs members with the countries or continents that they are for");
+                        "the strategy Geo needs at least one member with countries or continents");
             }
             if (ttl < 0 || ttl > LONGEST_TTL) {
                 throw new IllegalArgumentException(
@@ -142,8 +145,9 @@ public record GlobalName(Namespace namespace, String name, Spec spec) {
     }
 
     /**
-     * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
-     */
+ * Decodes a GlobalName object.
+ * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+ */
     public static GlobalName read(Document document) {
         return document.as(GlobalName.class, GlobalName::of);
     }

@@ -13,32 +13,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A service as one member has it ({@code portolan.dev/v1alpha1 MemberService}, named {@code
- * service.cluster}); written by the member's observer, read by discovery.
+ * The observed state of one Service in one member cluster ({@code portolan.dev/v1alpha1 MemberService}, named {@code service.cluster}). The loop that watches the member writes it, and service discovery reads it.
  */
 public record MemberService(Namespace namespace, Spec spec) {
     public static final String KIND = "MemberService";
 
     /**
-     * What the member reports.
-     *
-     * @param headless whether it has no cluster IP on purpose
-     * @param clusterIps its virtual addresses inside the member; empty where headless
-     * @param importIps of the derived service that imports it into this member ({@code
-     *     ServiceImport.spec.ips} there)
-     * @param gatewayAddresses where it can be reached from outside this member: its load balancer's
-     *     addresses
-     * @param answer the annotation {@code portolan.dev/answer}: {@code gateways}, or empty
-     * @param targetPorts the same ports by name, with the numbers that the endpoints listen on
-     * @param sessionAffinitySeconds for how long a client stays at one endpoint; empty where it
-     *     does not
-     * @param exportedAt since when the member has a ServiceExport of its own for it
-     * @param servingSince since when it has had ready endpoints; empty where it has none, and where
-     *     nobody has seen it begin
-     * @param drained whether the member gets no new clients for it while others can take them
-     * @param exportedMetadata the labels and annotations that its exports give to the imports
-     * @param externalName whether the Service is of type ExternalName, which cannot be exported
-     */
+ * The Service as the member reports it.
+ * @param headless whether its {@code clusterIP} is {@code None}
+ * @param clusterIps the virtual IPs inside the member; empty if headless
+ * @param importIps the IPs of the derived Service that imports it into this member ({@code ServiceImport.spec.ips} there)
+ * @param gatewayAddresses the load balancer addresses at which it is reachable from outside the member
+ * @param answer the annotation {@code portolan.dev/answer}: {@code gateways}, or empty
+ * @param targetPorts the same ports by name, with the numbers that the endpoints listen on
+ * @param sessionAffinitySeconds the timeout of ClientIP session affinity; empty without affinity
+ * @param exportedAt the creation time of the member's own ServiceExport, if there is one
+ * @param servingSince the time since which it has had ready endpoints; empty if it has none or the start was not observed
+ * @param drained whether new clients go to other members whenever possible
+ * @param exportedMetadata the labels and annotations that its exports give to the imports
+ * @param externalName whether the Service is of type ExternalName, which cannot be exported
+ */
     public record Spec(
             String service,
             ClusterName cluster,
@@ -76,8 +70,8 @@ public record MemberService(Namespace namespace, Spec spec) {
         }
 
         /**
-         * Without session affinity and an export of its own, its ports as the endpoints have them.
-         */
+ * Creates a spec without session affinity or a local export, whose target ports equal its ports.
+ */
         public Spec(
                 String service,
                 ClusterName cluster,
@@ -110,7 +104,6 @@ public record MemberService(Namespace namespace, Spec spec) {
                     false);
         }
 
-        /** The same, serving since then. */
         public Spec servingSince(Optional<Instant> since) {
             return new Spec(
                     service,
@@ -133,7 +126,9 @@ public record MemberService(Namespace namespace, Spec spec) {
                     externalName);
         }
 
-        /** Whether there is anything to export: not of an import alone, nor of an ExternalName. */
+        /**
+ * Returns true if the Service can be exported. Returns false for an ExternalName, or if the member only imports it.
+ */
         public boolean hasAddresses() {
             return !externalName
                     && (headless
@@ -142,15 +137,18 @@ public record MemberService(Namespace namespace, Spec spec) {
                             || !gatewayAddresses.isEmpty());
         }
 
-        /** How many endpoints are ready. */
+        /**
+ * Returns the number of ready endpoints.
+ */
         public int readyEndpoints() {
             return (int) endpoints.stream().filter(Endpoint::ready).count();
         }
     }
 
     /**
-     * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
-     */
+ * Decodes a MemberService object.
+ * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+ */
     public static MemberService read(Document document) {
         return document.as(
                 MemberService.class,

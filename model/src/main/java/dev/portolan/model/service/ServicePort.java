@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A port of a service.
- *
- * @param name empty for an only port without one
+ * A port of a Kubernetes Service.
+ * @param name the port's name, which may be empty if it is the only port
  * @param protocol {@code TCP}, {@code UDP} or {@code SCTP}
  * @param appProtocol the application protocol, such as {@code kubernetes.io/h2c}; empty if unset
  */
@@ -22,7 +21,6 @@ public record ServicePort(String name, String protocol, int port, String appProt
         this(name, protocol, port, "");
     }
 
-    /** Returns true if both ports have the same number and transport protocol. */
     public boolean hasNumberOf(ServicePort other) {
         return port == other.port && protocol.equals(other.protocol);
     }

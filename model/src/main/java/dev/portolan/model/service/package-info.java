@@ -1,4 +1,6 @@
-/** Service discovery: exports, what each member reports of a service, and imports. */
+/**
+ * Service discovery: each member cluster's report of a Service, the merging of multi-cluster exports, and the API objects that publish DNS names.
+ */
 @NullMarked
 package dev.portolan.model.service;
 

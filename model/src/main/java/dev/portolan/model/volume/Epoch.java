@@ -4,17 +4,18 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * The counter of ownership of one group: raised through the log each time that the right to write
- * moves. Not the leader's term, which changes without that.
+ * The fencing token of a group of replicated volumes. A committed log entry increments it each time that write access moves to a new primary. It is independent of the Raft term.
  */
 public record Epoch(@JsonValue long value) implements Comparable<Epoch> {
-    /** Before the first primary. */
+    /**
+ * The epoch before the first primary is chosen.
+ */
     public static final Epoch NONE = new Epoch(0);
 
     @JsonCreator
     public Epoch {
         if (value < 0) {
-            throw new IllegalArgumentException("an epoch is not negative: " + value);
+            throw new IllegalArgumentException("an epoch must not be negative: " + value);
         }
     }
 

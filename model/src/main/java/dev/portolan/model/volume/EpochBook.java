@@ -6,21 +6,20 @@ import dev.portolan.model.control.Term;
 import java.util.Optional;
 
 /**
- * Who may write a group, and since which epoch: allocated by committed entries of the log only.
- * Blocking; safe for use by many threads.
+ * The replicated record of each volume group's primary cluster and fencing epoch. Only committed log entries change it. Blocking and thread-safe.
  */
 public interface EpochBook {
-    /** The grant in force, as of a linearizable read; empty before the first. */
+    /**
+ * Returns the current grant by a linearizable read; empty if the group has never had a primary.
+ */
     Optional<Grant> current(GroupName group);
 
     /**
-     * Gives the right to write to {@code primary} under the next epoch, if the epoch in force is
-     * {@code expected}.
-     *
-     * @param floor the generation that the new primary starts from
-     * @param reason why, for status, events and log
-     * @throws dev.portolan.model.resource.StoreException when there was no outcome
-     */
+ * Increments the epoch and grants write access to {@code primary}, if the current epoch is {@code expected}.
+ * @param floor the snapshot generation from which the new primary starts
+ * @param reason the cause of the change, for status, events and logs
+ * @throws dev.portolan.model.resource.StoreException if the store is unavailable or the outcome is unknown
+ */
     Outcome raise(
             GroupName group,
             Epoch expected,
@@ -29,20 +28,24 @@ public interface EpochBook {
             String reason,
             Term term);
 
-    /** The right to write. */
+    /**
+ * One cluster's exclusive write access to a volume group during one epoch.
+ * @param floor the snapshot generation from which the primary starts
+ */
     record Grant(
             GroupName group, Epoch epoch, ClusterName primary, Generation floor, String reason) {
         private static final String RESTORED = "restore: ";
 
         /**
-         * The same right, known from a backup: epochs after it may have been given out since, which
-         * members know and the log does not.
-         */
+ * Returns the grant marked as restored from a backup. Members may then know of later epochs that the restored log lacks.
+ */
         public Grant restored() {
             return isRestored() ? this : new Grant(group, epoch, primary, floor, RESTORED + reason);
         }
 
-        /** Whether that is so; the reason says it, so that it holds for whoever leads next. */
+        /**
+ * Returns true if the grant comes from a backup. The mark is stored in the reason, so that it survives a change of leader.
+ */
         public boolean isRestored() {
             return reason.startsWith(RESTORED);
         }
@@ -52,6 +55,8 @@ public interface EpochBook {
 
     record Raised(Grant grant) implements Outcome {}
 
-    /** Somebody else was first, or the term is over. */
+    /**
+ * The epoch was changed concurrently, or the caller's term has ended.
+ */
     record Refused(Optional<Grant> inForce, String why) implements Outcome {}
 }

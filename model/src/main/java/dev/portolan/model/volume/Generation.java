@@ -3,15 +3,19 @@ package dev.portolan.model.volume;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** The number of one complete cut of a group; rises with every cut, across epochs. */
+/**
+ * The sequence number of a complete snapshot of a volume group. It increases with every snapshot, across epochs, and is unrelated to {@code metadata.generation}.
+ */
 public record Generation(@JsonValue long value) implements Comparable<Generation> {
-    /** Before the first cut. */
+    /**
+ * The generation before the first snapshot.
+ */
     public static final Generation NONE = new Generation(0);
 
     @JsonCreator
     public Generation {
         if (value < 0) {
-            throw new IllegalArgumentException("a generation is not negative: " + value);
+            throw new IllegalArgumentException("a generation must not be negative: " + value);
         }
     }
 

@@ -13,26 +13,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which volumes belong together and what protects them ({@code portolan.dev/v1alpha1
- * ProtectedApplication}).
+ * A workload whose volumes are replicated to other member clusters for disaster recovery ({@code portolan.dev/v1alpha1 ProtectedApplication}).
  */
 public record ProtectedApplication(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "ProtectedApplication";
 
-    /** Each group costs one request to every member in every pass. */
+    /**
+ * Bounds the load: each group costs one request to every member in every reconciliation.
+ */
     private static final int MAX_GROUPS = 16;
 
     private static final int MAX_SPEC_BYTES = 16 * 1024;
 
     /**
-     * The workload to protect, its volume groups and its replication policy.
-     *
-     * @param policyRef the name of a ReplicationPolicy
-     * @param workload the StatefulSet or Deployment that writes
-     * @param groups the consistency groups; one named {@code default} with every claim where none
-     *     is given
-     * @param preferredMember where the writer is preferred: failback returns it there
-     */
+ * The workload to protect, its volume groups and its replication policy.
+ * @param policyRef the name of a ReplicationPolicy
+ * @param workload the StatefulSet or Deployment that writes the volumes
+ * @param groups the consistency groups; by default, one named {@code default} with all claims
+ * @param preferredMember the preferred primary cluster, to which a failback returns
+ */
     public record Spec(
             String policyRef,
             Target workload,
@@ -47,12 +46,15 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
         }
     }
 
-    /** The writer, in the same namespace. */
+    /**
+ * A reference to the workload, in the same namespace.
+ */
     public record Target(String apiVersion, String kind, String name) {}
 
     /**
-     * @param pvcSelector over the labels of the workload's claims
-     */
+ * Volumes that are snapshotted and failed over together.
+ * @param pvcSelector a label selector over the workload's PersistentVolumeClaims
+ */
     public record Group(String name, LabelSelector pvcSelector) {
         public Group {
             pvcSelector = pvcSelector == null ? LabelSelector.EVERYTHING : pvcSelector;
@@ -60,14 +62,12 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     }
 
     /**
-     * What the system knows.
-     *
-     * @param primary the member that may write, if one may
-     * @param epoch since when, as a count of changes of ownership
-     * @param replicas what each copy holds
-     * @param phase {@code Protecting}, {@code Protected}, {@code FailingOver}, {@code FailingBack},
-     *     {@code Fenced}
-     */
+ * The observed state of replication.
+ * @param primary the member that has write access, if any
+ * @param epoch the fencing epoch, which increases with each change of primary
+ * @param replicas the state of each copy
+ * @param phase {@code Protecting}, {@code Protected}, {@code FailingOver}, {@code FailingBack} or {@code Fenced}
+ */
     public record Status(
             Optional<ClusterName> primary,
             Epoch epoch,
@@ -89,12 +89,11 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     }
 
     /**
-     * One copy.
-     *
-     * @param generation its newest complete generation
-     * @param cutTime when the primary cut that
-     * @param verified whether its content was checked against the primary's digest
-     */
+ * The state of the volumes' copy in one member.
+ * @param generation the number of its latest complete snapshot
+ * @param cutTime the time at which the primary took that snapshot
+ * @param verified whether its content was checked against the primary's digest
+ */
     public record Replica(
             ClusterName member,
             Generation generation,
@@ -109,8 +108,9 @@ public record ProtectedApplication(Namespace namespace, String name, Spec spec, 
     }
 
     /**
-     * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
-     */
+ * Decodes a ProtectedApplication object.
+ * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+ */
     public static ProtectedApplication read(Document document) {
         Status status =
                 document.has("status") ? document.read(Status.class, "status") : Status.EMPTY;

@@ -15,9 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The part that one member has in one group ({@code portolan.dev/v1alpha1 VolumeGroup}, an object
- * inside the member): the control cluster writes the spec, the member's agent obeys it and writes
- * the status.
+ * One member cluster's role in replicating a consistency group of volumes ({@code portolan.dev/v1alpha1 VolumeGroup}). The object lives in the member. The control cluster writes the spec; the member's agent acts on it and writes the status.
  */
 public record VolumeGroup(Namespace namespace, String name, Spec spec, Status status) {
     public static final String KIND = "VolumeGroup";
@@ -28,29 +26,30 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     private static final Pattern CLAIM_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,252}");
 
     public enum Role {
-        /** May write under the epoch, and cuts and sends generations. */
+        /**
+ * Has write access during the epoch, and takes and sends snapshots.
+ */
         Primary,
-        /** Receives generations; its volumes are not mounted. */
+        /**
+ * Receives snapshots. Its volumes are not mounted.
+ */
         Secondary
     }
 
     /**
-     * What the member is to do. An agent refuses a spec whose epoch or term is lower than what it
-     * has seen.
-     *
-     * @param group as {@link GroupName#toString()}
-     * @param claims the claims of the group, in this namespace
-     * @param epoch of the grant that this role follows from
-     * @param term of the leader that wrote this
-     * @param promote for a new primary: the generation to start from; for a secondary: what it
-     *     holds of earlier epochs above this one is not of this line
-     * @param sendTo for a primary: where its generations go
-     * @param intervalSeconds between cuts
-     * @param leaseSeconds how long a primary may write after {@code renewed} without hearing more
-     * @param renewed counts up with every renewal of the primary's lease
-     * @param primary who holds the grant of the epoch: generations are taken from nobody else
-     * @param storage what to make the claims of, where they do not exist yet
-     */
+ * The member's desired role. The agent rejects a spec whose epoch or term is lower than one that it has seen.
+ * @param group the group's name, as {@link GroupName#toString()} formats it
+ * @param claims the group's PersistentVolumeClaims in this namespace
+ * @param epoch the fencing epoch in which the role was assigned
+ * @param term the Raft term of the leader that wrote the spec
+ * @param promote the generation from which a new primary starts; on a secondary, higher generations from earlier epochs have diverged from the primary
+ * @param sendTo the agents to which a primary sends snapshots
+ * @param intervalSeconds the interval between snapshots
+ * @param leaseSeconds the time for which a primary may write after each lease renewal
+ * @param renewed a counter that increases with each renewal of the primary's lease
+ * @param primary the epoch's primary, which is the only accepted sender of snapshots
+ * @param storage the templates for claims that do not exist yet
+ */
     public record Spec(
             String group,
             Role role,
@@ -74,15 +73,16 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
         }
     }
 
-    /** A receiving agent. */
+    /**
+ * The address of an agent that receives snapshots.
+ */
     public record Target(ClusterName member, String address, int port) {}
 
     /**
-     * What a claim of the group is made of on this member.
-     *
-     * @param storageClass this member's name for the class; empty for its default
-     * @param size a Kubernetes quantity, as {@code 1Gi}
-     */
+ * The template from which this member creates one PersistentVolumeClaim.
+ * @param storageClass the member's name for the class; empty for its default
+ * @param size a Kubernetes quantity, such as {@code 1Gi}
+ */
     public record ClaimStorage(
             String claim,
             String storageClass,
@@ -102,17 +102,17 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     }
 
     /**
-     * What the agent reports.
-     *
-     * @param epochSeen the highest epoch that it has persisted: it obeys no lower one
-     * @param writable whether it lets the volumes be written now
-     * @param generation the newest complete generation that it holds
-     * @param sent for a primary: the newest generation that each target has acknowledged
-     * @param receiverPort where the agent takes generations
-     * @param message what keeps it from its role; empty where all is well
-     * @param generationEpoch under which {@code generation} was cut
-     * @param stepDown that it has stopped writing for good under an epoch, as it was told
-     */
+ * The state that the agent reports.
+ * @param epochSeen the highest epoch that the agent has persisted; it rejects lower ones
+ * @param writable whether the agent currently allows writes
+ * @param generation the number of the latest complete snapshot in this member
+ * @param cutTime the time at which the primary took that snapshot
+ * @param sent on a primary, the latest generation that each target has acknowledged
+ * @param receiverPort the port on which the agent receives snapshots
+ * @param message the reason why the agent cannot perform its role; otherwise empty
+ * @param generationEpoch the epoch in which that snapshot was taken
+ * @param stepDown present once a demoted primary has stopped writing
+ */
     public record Status(
             Epoch epochSeen,
             boolean writable,
@@ -149,16 +149,17 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     }
 
     /**
-     * A primary has stopped as it was told, and never writes under this epoch again.
-     *
-     * @param generation its last cut, made after the last write
-     */
+ * A demoted primary's confirmation that it will never write in this epoch again.
+ * @param generation the final snapshot, taken after the last write
+ */
     public record StepDown(Epoch epoch, Generation generation) {}
 
     /** The newest generation acknowledged by one target. */
     public record Sent(ClusterName member, Generation generation) {}
 
-    /** Tenants choose these names, and agents use them in file paths and URLs. */
+    /**
+ * Validates a claim's name, because tenants choose it and agents use it in file paths and URLs.
+ */
     private static void requireClaimName(String name) {
         if (name == null || !CLAIM_NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
@@ -169,15 +170,16 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
         }
     }
 
-    /** The name of a group's object in every member: {@code APPLICATION-GROUP}. */
+    /**
+ * Returns the name of a group's VolumeGroup in every member: {@code APPLICATION-GROUP}.
+ */
     public static String objectName(GroupName group) {
         return group.application() + "-" + group.group();
     }
 
     /**
-     * The Lease of a group's primary in the control cluster: {@code
-     * portolan-system/volume-NAMESPACE-APPLICATION-GROUP}.
-     */
+ * Returns the key of the primary's Lease in the control cluster: {@code portolan-system/volume-NAMESPACE-APPLICATION-GROUP}.
+ */
     public static ResourceKey leaseKey(GroupName group) {
         return new ResourceKey(
                 ResourceType.LEASES,
@@ -186,8 +188,9 @@ public record VolumeGroup(Namespace namespace, String name, Spec spec, Status st
     }
 
     /**
-     * @throws dev.portolan.model.resource.DocumentException naming the field that does not fit
-     */
+ * Decodes a VolumeGroup object.
+ * @throws dev.portolan.model.resource.DocumentException if a field is invalid
+ */
     public static VolumeGroup read(Document document) {
         Status status =
                 document.has("status") ? document.read(Status.class, "status") : Status.EMPTY;

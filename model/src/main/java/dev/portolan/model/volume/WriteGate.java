@@ -3,23 +3,18 @@ package dev.portolan.model.volume;
 import dev.portolan.model.resource.Namespace;
 
 /**
- * Stands between a pod and its volumes inside a member: every write asks it first. Held by the
- * member's agent, which closes it when the right to write is not proven. Safe for use by many
- * threads.
+ * The fence between a pod and its volumes in a member cluster. Every write passes through it. The member's agent closes it whenever the member cannot prove that it is still the primary. Thread-safe.
  */
 public interface WriteGate {
     /**
-     * Runs {@code write} if the claim may be written at this moment. While a write runs, the gate
-     * neither closes nor freezes.
-     *
-     * @return whether it ran, and under which epoch
-     */
+ * Runs {@code write} if the claim is currently writable. The gate does not close or freeze while a write runs.
+ * @return the epoch in which the write ran, or the reason why it was denied
+ */
     Permit tryWrite(Namespace namespace, String claim, EpochWrite write);
 
     /**
-     * A write that is told the epoch under which it happens; {@link Epoch#NONE} for unprotected
-     * claims.
-     */
+ * A write that receives the current fencing epoch, or {@link Epoch#NONE} for an unprotected claim.
+ */
     @FunctionalInterface
     interface EpochWrite {
         void run(Epoch epoch);
@@ -29,7 +24,9 @@ public interface WriteGate {
 
     record Permitted(Epoch epoch) implements Permit {}
 
-    /** Nothing was written. */
+    /**
+ * The write was not run.
+ */
     record Denied(String why) implements Permit {}
 
     /** The gate of a member without protected volumes. */

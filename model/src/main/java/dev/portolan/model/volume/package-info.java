@@ -1,5 +1,5 @@
 /**
- * Volumes for disaster recovery: policies, protected groups, generations, epochs and who may write.
+ * Volume replication for disaster recovery: policies, consistency groups, numbered snapshots (generations), and the epochs that fence former primaries.
  */
 @NullMarked
 package dev.portolan.model.volume;

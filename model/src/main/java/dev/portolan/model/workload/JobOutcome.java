@@ -23,7 +23,9 @@ public record JobOutcome(boolean failed, String reason, String message) {
     public static final String COMPLETE = "Complete";
     public static final String FAILED = "Failed";
 
-    /** Prefix of the condition types that record the result in one member; its name follows. */
+    /**
+ * The prefix of the condition types that record the result in one member. The member's name follows it.
+ */
     public static final String MEMBER_CONDITION = "portolan.dev/FinishedOn.";
 
     /** Returns the result of a Job, or empty while it runs. */

@@ -15,9 +15,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a pod of a manifest requests. */
+/**
+ * Computes the effective resource requests of a pod spec, following Kubernetes' rules.
+ */
 public final class PodRequest {
-    /** Keeps sums over containers, replicas and placements within a long. */
+    /**
+ * The largest allowed request, which keeps sums over containers, replicas and placements within a long.
+ */
     public static final long MAX_AMOUNT = 1L << 45;
 
     private static final int MAX_CONTAINERS = 256;
@@ -26,13 +30,10 @@ public final class PodRequest {
     private PodRequest() {}
 
     /**
-     * The sum over its containers and sidecars, or what its initialisation takes at its peak where
-     * that is more, and the overhead; the pod itself counts as one of {@code pods}. A container
-     * that has a limit and no request requests its limit, as in Kubernetes.
-     *
-     * @param spec of the pod
-     * @throws DocumentException naming the container whose amount is not a quantity
-     */
+ * Returns the sum over containers and sidecars, or the peak during initialization if that is higher, plus the pod overhead and one unit of {@code pods}. As in Kubernetes, a missing request defaults to the container's limit.
+ * @param spec the pod's spec
+ * @throws DocumentException if a quantity is invalid or the spec exceeds a size limit
+ */
     public static ResourceVector of(JsonNode spec) {
         checkSize(spec);
         ResourceVector running = ResourceVector.ZERO;

@@ -7,16 +7,19 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A workload that is placed and runs nowhere yet: it holds its room until it is wanted, which is
- * when the annotation is gone, or until its time is over, when it is removed.
+ * The annotation that turns a workload into a capacity reservation. Such a workload is scheduled and holds its capacity, but does not run. Removing the annotation starts it; if the reservation expires first, the workload is deleted.
  */
 public final class Reservation {
-    /** Until when, as {@code 2026-01-01T00:00:00Z}. */
+    /**
+ * The annotation's key. The value is the expiry time, such as {@code 2026-01-01T00:00:00Z}.
+ */
     public static final String UNTIL_ANNOTATION = "portolan.dev/reserved-until";
 
     private Reservation() {}
 
-    /** Empty for an object that is no reservation; one that cannot be read has run out. */
+    /**
+ * Returns the expiry time; empty if the object is not a reservation. An invalid time counts as expired.
+ */
     public static Optional<Instant> until(Document object) {
         return object.optionalText("metadata", "annotations", UNTIL_ANNOTATION)
                 .map(text -> {

@@ -2,7 +2,9 @@ package dev.portolan.model.workload;
 
 import dev.portolan.model.resource.Namespace;
 
-/** Names a Service. */
+/**
+ * A reference to a Kubernetes Service by namespace and name.
+ */
 public record ServiceRef(Namespace namespace, String name) implements Comparable<ServiceRef> {
     @Override
     public int compareTo(ServiceRef other) {

@@ -12,21 +12,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An object to be placed, reduced to what placing it depends on. An object without pods has no
- * replicas and requests nothing.
- *
- * @param labels of the object itself
- * @param replicas how many pods are asked for; 0 for objects that have none
- * @param request what one pod requests, the pod itself counted as {@code pods: 1}
+ * The properties of an API object that matter for scheduling it. An object without pods has no replicas and requests nothing.
+ * @param labels the labels of the object, not of its pods
+ * @param replicas the desired number of pods
+ * @param request the resource requests of one pod, including {@code pods: 1}
  * @param nodeConstraints the nodes that its pods may run on
- * @param apis the kinds that a member must serve, as {@code apps/v1/Deployment}
+ * @param apis the kinds that a member must serve, such as {@code apps/v1/Deployment}
  * @param volumes the volumes that it mounts
  * @param calls the services that it calls (annotation {@code portolan.dev/calls})
  * @param serves the services whose selectors match its pods
- * @param dependencies what must go where it goes: what its pods name, and the services that select
- *     them
- * @param priority of its pods
- * @param set of which all are placed or none; empty where it is placed by itself
+ * @param dependencies the objects to propagate with it: those that its pods refer to, and the services that select them
+ * @param priority the priority of its pods
+ * @param set the gang with which it is scheduled all-or-nothing; empty if it is scheduled alone
  */
 public record Workload(
         WorkloadRef ref,
@@ -42,9 +39,8 @@ public record Workload(
         Priority priority,
         Optional<WorkloadSet> set) {
     /**
-     * Names the services, comma-separated, {@code name} or {@code namespace/name}, that a workload
-     * calls.
-     */
+ * The annotation that lists the services which a workload calls, comma-separated, each as {@code name} or {@code namespace/name}.
+ */
     public static final String CALLS_ANNOTATION = "portolan.dev/calls";
 
     public Workload {

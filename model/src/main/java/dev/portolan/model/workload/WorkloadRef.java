@@ -4,10 +4,14 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 
 import dev.portolan.model.resource.Namespace;
 
-/** Names the object that is placed: {@code apps/v1 Deployment boutique/frontend}. */
+/**
+ * A reference to an object that is scheduled, such as {@code apps/v1 Deployment boutique/frontend}.
+ */
 public record WorkloadRef(String apiVersion, String kind, Namespace namespace, String name)
         implements Comparable<WorkloadRef> {
-    /** The name of the Placement of this object: {@code frontend-deployment}. */
+    /**
+ * Returns the name of the object's Placement, such as {@code frontend-deployment}.
+ */
     public String placementName() {
         return name + "-" + kind.toLowerCase(java.util.Locale.ROOT);
     }
@@ -32,7 +36,9 @@ public record WorkloadRef(String apiVersion, String kind, Namespace namespace, S
         return byName != 0 ? byName : apiVersion.compareTo(other.apiVersion);
     }
 
-    /** {@code deployment/frontend}, as kubectl writes it. */
+    /**
+ * Returns the kind and name in kubectl's form, such as {@code deployment/frontend}.
+ */
     @Override
     public String toString() {
         return kind.toLowerCase(java.util.Locale.ROOT) + "/" + name;

@@ -1,20 +1,23 @@
 package dev.portolan.model.workload;
 
 /**
- * Workloads of a namespace of which all are placed or none: a driver and its workers.
- *
- * @param size how many there are; 0 where nobody says, for those that are there
+ * A group of workloads in one namespace that are gang scheduled: either all are placed or none. An example is a driver and its workers.
+ * @param size the expected number of workloads; 0 if unspecified, in which case the gang consists of the workloads that exist
  */
 public record WorkloadSet(String name, int size) {
-    /** Names the set that a workload belongs to. */
+    /**
+ * The annotation with the name of a workload's gang.
+ */
     public static final String NAME_ANNOTATION = "portolan.dev/set";
 
-    /** Says how many workloads its set has. */
+    /**
+ * The annotation with the number of workloads in the gang.
+ */
     public static final String SIZE_ANNOTATION = "portolan.dev/set-size";
 
     public WorkloadSet {
         if (size < 0) {
-            throw new IllegalArgumentException("a set has no " + size + " workloads");
+            throw new IllegalArgumentException("the size of a gang must not be negative, but is " + size);
         }
     }
 }

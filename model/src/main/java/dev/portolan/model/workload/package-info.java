@@ -1,4 +1,6 @@
-/** What is placed: a workload's pods, what they request, which volumes and services they need. */
+/**
+ * Workloads as the scheduler sees them: replicas, resource requests, node constraints, volumes and service dependencies.
+ */
 @NullMarked
 package dev.portolan.model.workload;
 

@@ -9,7 +9,9 @@ import dev.portolan.model.quantity.ResourceVector;
 
 import org.junit.jupiter.api.Test;
 
-/** A report is read as it was written. */
+/**
+ * Checks that node shapes survive a JSON round trip, which omits all-zero resource vectors.
+ */
 class NodeShapeTest {
     @Test
     void nodesOnWhichNothingIsLeftAreReadAsSuch() {

@@ -14,7 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.List;
 
-/** Conditions on a cluster in the Common Expression Language. */
+/**
+ * Tests the evaluation and the cost limits of CEL cluster selectors.
+ */
 final class ClusterExpressionTest {
     private static final MemberCluster FRA =
             aCluster("fra")
@@ -111,7 +113,7 @@ final class ClusterExpressionTest {
     void saysWhatIsWrongWithIt() {
         assertThatThrownBy(() -> new ClusterExpression("cluster.labels['tier' == 'gold'"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("is no expression")
+                .hasMessageContaining("is not a valid CEL expression")
                 .hasMessageContaining("1:");
         assertThatThrownBy(() -> new ClusterExpression("clutser.name == 'fra'"))
                 .hasMessageContaining("clutser");

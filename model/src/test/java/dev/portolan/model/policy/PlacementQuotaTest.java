@@ -48,13 +48,12 @@ final class PlacementQuotaTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{} | spec: a quota needs limits: hard, as {requests.cpu: \"16\"}, or perCluster",
-                "{\"hard\": {\"limits.cpu\": \"1\"}} | spec: limits.cpu is not counted: there are",
-                "{\"hard\": {\"services\": \"1\"}} | spec: services is not counted: there are pods",
-                "{\"hard\": {\"count/jobs.batch\": \"1\"}} | spec: count/jobs.batch is not counted",
+                "{} | spec: a quota needs limits: set hard, such as {requests.cpu: \"16\"}, or perCluster",
+                "{\"hard\": {\"limits.cpu\": \"1\"}} | spec: limits.cpu is not supported: use",
+                "{\"hard\": {\"services\": \"1\"}} | spec: services is not supported: use pods",
+                "{\"hard\": {\"count/jobs.batch\": \"1\"}} | spec: count/jobs.batch is not supported",
                 "{\"hard\": {\"limits.nvidia.com/gpu\": \"1\"}} | spec: limits.nvidia.com/gpu is",
-                "{\"hard\": {\"fast.storageclass.storage.k8s.io/requests.storage\": \"1\"}} |"
-                        + " spec: fast.storageclass.storage.k8s.io/requests.storage is not counted",
+                "{\"hard\": {\"fast.storageclass.storage.k8s.io/requests.storage\": \"1\"}} | spec: fast.storageclass.storage.k8s.io/requests.storage is not supported",
                 "{\"hard\": {\"cpu\": \"-1\"}} | spec: cpu must not be negative, but is -1",
                 "{\"perCluster\": [{\"hard\": {\"cpu\": \"a lot\"}}]} | spec.perCluster[0]: cpu:"
                         + " \"a lot\" is not a quantity"
@@ -67,10 +66,12 @@ final class PlacementQuotaTest {
                 .hasMessageStartingWith(message.strip());
     }
 
-    /** One placement has 3 of the cores that are used. */
+    /**
+ * In every case, the placement under test holds 3 of the used cores.
+ */
     @ParameterizedTest
     @CsvSource({
-        // hard, used, each, fits, whether 6 are admitted
+        // limit, used cores, cores per pod, replicas allowed, whether 6 cores are admitted
         "16, 12, 3, 2, true",
         "16, 13, 3, 2, true",
         "15, 13, 3, 1, false",

@@ -21,6 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+/**
+ * Tests the decoding, validation, defaults and selectors of placement policies.
+ */
 final class PolicyDecodingTest {
     @Test
     void readsWhatItWrites() {
@@ -61,15 +64,12 @@ final class PolicyDecodingTest {
             value = {
                 "{\"replicas\": {\"minClusters\": 3, \"maxClusters\": 2}} | spec.replicas:"
                         + " minClusters 3 and maxClusters 2 contradict each other",
-                "{\"latency\": {\"clients\": [{\"share\": 1}]}} | spec.latency.clients[0]: a"
-                        + " latency client names either a cluster or a region",
+                "{\"latency\": {\"clients\": [{\"share\": 1}]}} | spec.latency.clients[0]: a latency client needs exactly one of cluster and region",
                 "{\"scoreWeights\": {\"latency\": -1}} | spec.scoreWeights: weight latency must not"
                         + " be negative, but is -1.0",
                 "{\"tolerations\": [{\"value\": \"x\"}]} | spec.tolerations[0]: a toleration"
                         + " without a key needs operator: Exists",
-                "{\"workloadAffinity\": {\"required\": [{}]}} | spec.workloadAffinity.required[0]:"
-                        + " needs a labelSelector that says which workloads are meant; {} is for"
-                        + " all",
+                "{\"workloadAffinity\": {\"required\": [{}]}} | spec.workloadAffinity.required[0]: needs a labelSelector; use {} to match all workloads",
                 "{\"workloadAffinity\": {\"preferred\": [{\"weight\": 0}]}} |"
                         + " spec.workloadAffinity.preferred[0]: weight must be from 1 to 100, but"
                         + " is 0"
@@ -95,9 +95,7 @@ final class PolicyDecodingTest {
         assertThatThrownBy(() -> PlacementPolicy.read(tenant))
                 .isInstanceOf(DocumentException.class)
                 .hasMessage(
-                        "spec.workloadAntiAffinity.required[0].namespaces: a PlacementPolicy keeps"
-                                + " only workloads of its own namespace, shop, away; a"
-                                + " ClusterPlacementPolicy may name others");
+                        "spec.workloadAntiAffinity.required[0].namespaces: a PlacementPolicy may require anti-affinity only within its own namespace, shop; use a ClusterPlacementPolicy for other namespaces");
 
         PlacementPolicy.read(aPolicy("p").without("batch", "cluster", "shop").document());
         PlacementPolicy.read(aPolicy("p").with("db", "cluster", "data").document());

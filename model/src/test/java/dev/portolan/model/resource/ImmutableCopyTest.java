@@ -38,6 +38,6 @@ class ImmutableCopyTest {
         assertThat(Json.mapOrEmpty(map)).hasSize(5_000);
         assertThat(ImmutableCopy.of(map.keySet())).hasSize(5_000);
 
-        assertThat(comparisons).as("the JDK's copies take 25 million").hasValueLessThan(2_000_000);
+        assertThat(comparisons).as("key comparisons (Map.copyOf and Set.copyOf need 25 million)").hasValueLessThan(2_000_000);
     }
 }

@@ -19,7 +19,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** A document that is kept as bytes is told from one that is kept as a tree by nothing. */
+/**
+ * Checks that a document backed by bytes behaves exactly like one backed by a tree.
+ */
 class PackedDocumentTest {
     private static final int DOCUMENTS = 3_000;
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -121,7 +123,7 @@ class PackedDocumentTest {
             Document edited = packed.edit(root -> root.withObject("/a").put("b", 2));
 
             assertThat(edited.at("a", "b").intValue()).isEqualTo(2);
-            // The second time there is a tree to copy.
+            // The second iteration copies the tree that this read caches.
             assertThat(packed.at("a", "b").intValue()).isEqualTo(1);
         }
         packed.toBytes()[0] = '!';
@@ -164,7 +166,9 @@ class PackedDocumentTest {
                 .isInstanceOf(DocumentException.class);
     }
 
-    /** Its fields in another order, and every other time with one value that differs. */
+    /**
+ * Returns a copy with shuffled fields and, half of the time, one changed value.
+ */
     private static Document changed(ObjectNode content, Random random) {
         List<String> names = new ArrayList<>();
         content.fieldNames().forEachRemaining(names::add);

@@ -9,22 +9,26 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The seeds of one test: {@code -Dportolan.seed=N} takes that one, {@code -Dportolan.seeds=N} those
- * from 1 to N; otherwise from 1 on, as many as a time has room for, and no fewer than a least
- * number. {@code -Dportolan.first=N} begins at N instead of 1, to go on where a long run ended.
- * Iterable once; for one thread.
+ * The random seeds for one randomized test. By default they count up from 1 until both a minimum count and a time budget are used up.
+ * 
+ * <p>{@code -Dportolan.seed=N} replays one seed, {@code -Dportolan.seeds=N} runs the seeds up to N, and {@code -Dportolan.first=N} starts at N to resume a long run. Can be iterated only once; not thread-safe.
  */
 public final class Seeds implements Iterable<Long> {
-    /** The property that replays one seed. */
+    /**
+ * The system property that replays one seed.
+ */
     public static final String ONE = "portolan.seed";
 
-    /** The property that says how many seeds. */
+    /**
+ * The system property that sets the last seed.
+ */
     public static final String MANY = "portolan.seeds";
 
-    /** The property that says with which seed to begin. */
+    /**
+ * The system property that sets the first seed.
+ */
     public static final String FIRST = "portolan.first";
 
-    /** What property tests run that say nothing else. */
     private static final int USUAL = 200;
 
     private final Optional<Long> one;
@@ -60,12 +64,16 @@ public final class Seeds implements Iterable<Long> {
                 System::nanoTime);
     }
 
-    /** Those of a property test, each an argument of it. */
+    /**
+ * Returns the seeds for a property test, for use as a JUnit method source.
+ */
     public static Stream<Long> all() {
         return StreamSupport.stream(of(USUAL, Duration.ZERO).spliterator(), false);
     }
 
-    /** How many have been taken so far. */
+    /**
+ * Returns the number of seeds handed out so far.
+ */
     public int taken() {
         return taken;
     }

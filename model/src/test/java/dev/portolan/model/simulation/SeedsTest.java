@@ -13,7 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SeedsTest {
     private static final Duration TIME = Duration.ofNanos(10);
 
-    /** Goes on by 4 ns whenever it is looked at. */
+    /**
+ * A fake clock that advances by 4 ns on every read.
+ */
     private final AtomicLong clock = new AtomicLong();
 
     @Test

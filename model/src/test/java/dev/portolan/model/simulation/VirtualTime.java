@@ -4,8 +4,7 @@ import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
 /**
- * Virtual time, and what is to happen in it: in the order of its time, and of equal times in the
- * order in which it was noted. The unit is up to who uses it. For one thread.
+ * The clock and event queue of a discrete-event simulation. Events run in time order, and simultaneous events in the order in which they were scheduled. The caller chooses the time unit. Not thread-safe.
  */
 public final class VirtualTime {
     private static final long MOST_HAPPENINGS = 2_000_000;
@@ -23,12 +22,16 @@ public final class VirtualTime {
         }
     }
 
-    /** Since the beginning. */
+    /**
+ * Returns the time since the start of the simulation.
+ */
     public long now() {
         return now;
     }
 
-    /** Notes something for a time; what lies in the past happens as soon as possible. */
+    /**
+ * Schedules an action. A time in the past is treated as now.
+ */
     public void at(long time, Runnable what) {
         events.add(new Event(Math.max(time, now), noted++, what));
     }
@@ -37,17 +40,18 @@ public final class VirtualTime {
         at(now + delay, what);
     }
 
-    /** Lets everything happen that is due within a time. */
+    /**
+ * Advances the clock and runs all events that fall due.
+ */
     public void pass(long time) {
         var _ = runUntil(() -> false, time);
     }
 
     /**
-     * Lets things happen until a condition comes true.
-     *
-     * @return whether it did in time
-     * @throws IllegalStateException when it does not come to an end
-     */
+ * Runs events until a condition is true or the timeout has passed.
+ * @return true if the condition became true in time
+ * @throws IllegalStateException if the simulation exceeds its event limit, which suggests a livelock
+ */
     public boolean runUntil(BooleanSupplier condition, long atMost) {
         long end = now + atMost;
         while (!condition.getAsBoolean()) {
@@ -60,7 +64,7 @@ public final class VirtualTime {
             now = next.at;
             if (++happened > MOST_HAPPENINGS) {
                 throw new IllegalStateException(
-                        "more than " + MOST_HAPPENINGS + " happenings by " + now);
+                        "the simulation ran more than " + MOST_HAPPENINGS + " events by time " + now);
             }
             next.what.run();
         }

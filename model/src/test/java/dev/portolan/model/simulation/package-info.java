@@ -1,6 +1,5 @@
 /**
- * What simulations of all modules are made of: virtual time, and seeds that can be replayed.
- * Published with the fixtures in a test-jar.
+ * Support for deterministic simulation tests: virtual time and reproducible random seeds. Other modules use it through this module's test-jar.
  */
 @NullMarked
 package dev.portolan.model.simulation;

@@ -9,43 +9,39 @@ import dev.portolan.replication.mover.Hello;
 import java.util.Optional;
 
 /**
- * Whether a member takes the generation that a peer announces. Pure.
- *
- * @param self the member that is to take it
- * @param primary who holds the grant by this member's own order
- * @param newest what it holds already
+ * The rules by which a member accepts or rejects a snapshot generation that a peer offers. Pure.
+ * @param self the receiving member
+ * @param primary the primary according to the receiver's own VolumeGroup spec
+ * @param newest the newest generation that the receiver has
  */
 record Admission(
         ClusterName self,
         Ledger ledger,
         Optional<ClusterName> primary,
         Optional<GenerationId> newest) {
-    /** Why not; empty where it does. */
+    /**
+ * Returns the reason to reject the transfer, or empty to accept it.
+ */
     Optional<String> refusal(Hello hello) {
         int newer = hello.epoch().compareTo(ledger.epochSeen());
         if (newer < 0) {
             return Optional.of(
-                    "epoch "
-                            + hello.epoch()
-                            + " is over: "
-                            + self
-                            + " has seen epoch "
-                            + ledger.epochSeen());
+                    "epoch " + hello.epoch() + " is stale: " + self + " has seen epoch " + ledger.epochSeen());
         }
         if (newer > 0) {
-            return Optional.of(self + " has not been told of epoch " + hello.epoch() + " yet");
+            return Optional.of(self + " has not seen epoch " + hello.epoch() + " yet");
         }
         if (!ledger.role().equals(Optional.of(Role.Secondary))) {
-            return Optional.of(self + " takes no generations under epoch " + hello.epoch());
+            return Optional.of(self + " is not a secondary in epoch " + hello.epoch());
         }
         if (!primary.equals(Optional.of(hello.sender()))) {
             return Optional.of(
-                    hello.sender() + " does not hold the grant of epoch " + hello.epoch());
+                    hello.sender() + " is not the primary of epoch " + hello.epoch());
         }
         if (!ledger.writer().equals(Epoch.NONE)) {
-            return Optional.of(self + " has not yet kept what it wrote itself");
+            return Optional.of(self + " has not yet preserved its own unreplicated writes");
         }
         return newest.filter(held -> held.compareTo(hello.generation()) > 0)
-                .map(held -> self + " holds " + held + " already");
+                .map(held -> self + " already has the newer generation " + held);
     }
 }

@@ -6,17 +6,21 @@ import dev.portolan.model.volume.VolumeGroup;
 import java.util.List;
 
 /**
- * What a volume agent asks of its own member's API. Blocking with a deadline; throws {@link
- * dev.portolan.replication.ReplicationException} when the API did not answer or refused. Safe for
- * use by many threads.
+ * The volume agent's client for the Kubernetes API of its own member cluster. Calls block with a timeout, and throw {@link dev.portolan.replication.ReplicationException} if the request fails. Thread-safe.
  */
 public interface AgentApi {
-    /** Every group that this member has a part in; an object that does not parse is left out. */
+    /**
+ * Lists the VolumeGroup objects in all namespaces, skipping invalid ones.
+ */
     List<VolumeGroup> groups();
 
-    /** Replaces the status of a group's object; its spec is untouched. */
+    /**
+ * Replaces the status of a VolumeGroup and leaves its spec unchanged.
+ */
     void writeStatus(VolumeGroup group, VolumeGroup.Status status);
 
-    /** Creates the claim where it does not exist yet. */
+    /**
+ * Creates the PersistentVolumeClaim unless it exists.
+ */
     void ensureClaim(Namespace namespace, VolumeGroup.ClaimStorage storage);
 }

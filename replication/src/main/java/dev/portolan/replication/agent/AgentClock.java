@@ -4,9 +4,8 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /**
- * A member's two clocks.
- *
- * @param nanos never goes back; leases are judged by it
- * @param wall stamps cuts, and gives away a machine that was asleep while {@code nanos} stood still
+ * The two clocks by which a volume agent judges lease expiry.
+ * @param nanos the monotonic clock
+ * @param wall the wall clock, which timestamps snapshots and reveals a suspend during which {@code nanos} stood still
  */
 public record AgentClock(LongSupplier nanos, InstantSource wall) {}

@@ -6,14 +6,22 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 
-/** Connections into and out of a member. */
+/**
+ * The socket factory for transfers between volume agents.
+ */
 public interface AgentNetwork {
-    /** A connected socket whose reads time out after {@code timeout}; the caller closes it. */
+    /**
+ * Connects to a peer, with {@code timeout} as the read timeout. The caller closes the socket.
+ */
     Socket connect(InetSocketAddress remote, Duration timeout) throws IOException;
 
-    /** A bound socket that takes the other agents' connections; the caller closes it. */
+    /**
+ * Opens the listener for incoming transfers. The caller closes it.
+ */
     ServerSocket listen() throws IOException;
 
-    /** The port under which others reach {@code bound}; called once, after {@link #listen}. */
+    /**
+ * Returns the port at which peers reach {@code bound}. Called once, after {@link #listen}.
+ */
     int advertisedPort(ServerSocket bound);
 }

@@ -1,11 +1,10 @@
 package dev.portolan.replication.agent;
 
 /**
- * Everything outside of itself that a volume agent uses.
- *
- * @param member its own member's API
- * @param leases the control cluster's API
- * @param running holds it while its machine stands still
+ * The external dependencies of a volume agent.
+ * @param member the API of the agent's own member cluster
+ * @param leases the Lease API of the control cluster
+ * @param running blocks the agent while its simulated machine is paused
  */
 public record AgentPorts(
         AgentApi member,

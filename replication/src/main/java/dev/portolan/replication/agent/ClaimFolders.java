@@ -9,17 +9,20 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where the volumes of a member's claims are mounted for its agent. */
+/**
+ * Resolves PersistentVolumeClaims to the directories at which the agent can access their volumes.
+ */
 @FunctionalInterface
 public interface ClaimFolders {
-    /** The claim's folder; empty while the claim is not bound to a volume. */
+    /**
+ * Returns the claim's directory, or empty if the claim is not bound.
+ */
     Optional<Path> folder(Namespace namespace, String claim);
 
     /**
-     * The folders of all of a group's claims, by claim.
-     *
-     * @throws ReplicationException while one is not bound
-     */
+ * Returns the directories of a group's claims, by claim name.
+ * @throws ReplicationException if a claim is not bound
+ */
     default Map<String, Path> of(VolumeGroup group) {
         Map<String, Path> folders = new HashMap<>();
         for (String claim : group.spec().claims()) {

@@ -15,7 +15,9 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/** Cuts generations while this member writes. Used under the lock of the {@link GroupAgent}. */
+/**
+ * Takes the periodic snapshots (generations) of a volume group on its primary. Callers hold the lock of the {@link GroupAgent}.
+ */
 final class Cuts {
     private static final Logger LOG = LoggerFactory.getLogger(Cuts.class);
 
@@ -30,12 +32,16 @@ final class Cuts {
         this.holdings = holdings;
     }
 
-    /** Forgets when the last one was: the claims' folders hold something else now. */
+    /**
+ * Makes the next snapshot due at once. Called after the volumes' content was replaced.
+ */
     void forget() {
         last = Optional.empty();
     }
 
-    /** Whether the interval has gone by, and there can be something new. */
+    /**
+ * Returns true if the group is writable and the snapshot interval has elapsed, or the clock went backwards.
+ */
     boolean isDue(VolumeGroup.Spec order) {
         Instant now = ports.clock().wall().instant();
         return gate.denial().isEmpty()
@@ -45,14 +51,17 @@ final class Cuts {
                         .orElse(true);
     }
 
-    /** Cuts now. Writes wait for the copy, and not for its being made durable. */
+    /**
+ * Takes a snapshot and returns its number. Writes are frozen during the copy, but not during the fsync.
+ */
     Generation cut(VolumeGroup order, Epoch epoch) {
         Map<String, Path> folders = ports.folders().of(order);
         Generation number = next(order.spec().promote().orElse(Generation.NONE));
         var id = new GenerationId(epoch, number);
         StagedGeneration cut =
                 gate.frozen(() -> {
-                    // Stamped while nothing is written: everything before it is in.
+                    // Read the clock during the freeze, so the snapshot has every write before this
+                    // time.
                     Instant cutTime = ports.clock().wall().instant();
                     return holdings.store().stage(id, cutTime, folders);
                 });
@@ -60,7 +69,7 @@ final class Cuts {
             holdings.keep(cut);
         }
         last = Optional.of(cut.manifest().cutTime());
-        LOG.debug("event=generation-cut group={} id={}", order.spec().group(), id);
+        LOG.debug("event=snapshot-taken group={} id={}", order.spec().group(), id);
         return number;
     }
 

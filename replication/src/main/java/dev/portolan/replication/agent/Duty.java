@@ -3,30 +3,43 @@ package dev.portolan.replication.agent;
 import dev.portolan.model.volume.Epoch;
 import dev.portolan.model.volume.Generation;
 
-/** What an agent has to do for a group now. */
+/**
+ * The next action of a volume agent for one group, derived from its {@link Ledger}.
+ */
 sealed interface Duty {
-    /** Nothing can be done; the reason is for people. */
+    /**
+ * Does nothing, and reports the reason in the VolumeGroup status.
+ */
     record Wait(String reason) implements Duty {}
 
-    /** Goes on writing from what the claims' folders hold. */
+    /**
+ * Becomes primary with the current content of the local volumes.
+ */
     record TakeOver() implements Duty {}
 
-    /** Puts back a generation, then writes. */
+    /**
+ * Restores a generation into the volumes, then becomes primary.
+ */
     record Promote(Generation from) implements Duty {}
 
-    /** Lets write, cuts and sends. */
+    /**
+ * Permits writes, takes snapshots and sends them to the replicas.
+ */
     record Serve() implements Duty {}
 
-    /** Has stopped writing; cuts and sends the last generation. */
+    /**
+ * Takes and sends the final snapshot after writes have stopped.
+ */
     record StepDown() implements Duty {}
 
     /**
-     * Was overtaken while it could write: keeps what its successor may not have seen, then follows.
-     *
-     * @param wrote under which epoch
-     */
+ * Saves the writes of a deposed primary that its successor may lack, then becomes a secondary.
+ * @param wrote the epoch in which this member last wrote
+ */
     record Settle(Epoch wrote) implements Duty {}
 
-    /** Receives. */
+    /**
+ * Receives snapshots from the primary.
+ */
     record Follow() implements Duty {}
 }

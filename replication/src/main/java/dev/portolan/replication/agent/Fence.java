@@ -7,22 +7,23 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Whether one group may be written here at a moment. Immutable, pure.
- *
- * <p>A lease runs from a moment <em>before</em> its renewal was sent, by the member's own clocks:
- * whoever seals it at the control cluster later than that can count on its end. Two clocks are
- * asked, since a machine that sleeps stops the one, and a set clock moves the other: the later
- * reading counts.
+ * The immutable state that decides whether this member may write a volume group at a given time.
+ * 
+ * <p>A lease is timed on the member's own clocks from <em>before</em> the renewal request was sent. A leader that later overwrites the Lease therefore knows when it expires at the latest. The lease's age is the greater of its monotonic and wall-clock ages, because a suspend stops the first clock and an adjustment moves the second.
  */
 public record Fence(Ledger ledger, Optional<Lease> lease) {
-    /** The right to write for a while. */
+    /**
+ * A renewed lease, with its start on both local clocks.
+ */
     public record Lease(Epoch epoch, long sinceNanos, Instant sinceWall, Duration duration) {}
 
     static Fence closed(Ledger ledger) {
         return new Fence(ledger, Optional.empty());
     }
 
-    /** A lease is worth nothing under another epoch, nor after stepping down. */
+    /**
+ * Replaces the ledger, and drops the lease if the epoch or the role changed.
+ */
     Fence with(Ledger next) {
         boolean keeps =
                 next.epochSeen().equals(ledger.epochSeen()) && next.role().equals(ledger.role());
@@ -35,7 +36,9 @@ public record Fence(Ledger ledger, Optional<Lease> lease) {
                 : this;
     }
 
-    /** A renewal for a shorter time is about to be sent: from now on no more is counted on. */
+    /**
+ * Shortens the current lease. Called before a renewal is sent, because a shorter duration may be stored even if the response is lost.
+ */
     Fence atMost(Duration duration) {
         return new Fence(
                 ledger,
@@ -50,18 +53,13 @@ public record Fence(Ledger ledger, Optional<Lease> lease) {
     }
 
     /**
-     * Why nothing may be written; empty where it may.
-     *
-     * @param margin the last part of the lease, in which no write is begun
-     */
+ * Returns the reason why writes are denied, or empty if they are permitted.
+ * @param margin the time before lease expiry in which no write may start
+ */
     Optional<String> denial(long nanos, Instant wall, Duration margin) {
         if (!ledger.isWriter()) {
             return Optional.of(
-                    ledger.group()
-                            + " is not written here"
-                            + ledger.role().map(role -> ": " + role).orElse("")
-                            + " under epoch "
-                            + ledger.epochSeen());
+                    ledger.group() + " is not writable on this member" + ledger.role().map(role -> ": " + role).orElse("") + " in epoch " + ledger.epochSeen());
         }
         if (lease.isEmpty()) {
             return Optional.of(

@@ -8,15 +8,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The write gate of one member: decides at the moment of each write, by the member's own clocks and
- * what is on its disk, asking nobody. Claims that no group has are let through.
+ * The write gate of a member cluster. Routes each write to the gate of its volume group, which decides from local clocks and persisted state, without a network call. Writes to claims outside any group are always permitted.
  */
 public final class FencedGate implements WriteGate {
     private record Claim(Namespace namespace, String name) {}
 
     private final Map<Claim, GroupGate> gates = new ConcurrentHashMap<>();
 
-    /** From now on the claims of the ledger are written through {@code gate} alone. */
+    /**
+ * Routes all future writes to the ledger's claims through {@code gate}.
+ */
     void guard(Ledger ledger, GroupGate gate) {
         for (String claim : ledger.claims()) {
             gates.put(new Claim(ledger.namespace(), claim), gate);

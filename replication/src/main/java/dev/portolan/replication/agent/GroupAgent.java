@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One member's part in one group: obeys the newest order. Everything that changes ledger, gate and
- * generations holds one lock; the gate and the lease do not wait for it.
+ * Reconciles one VolumeGroup object inside a member cluster.
+ * 
+ * <p>One lock serializes changes to the ledger and the stored generations. Application writes and lease renewals do not wait for that lock.
  */
 final class GroupAgent {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAgent.class);
@@ -68,13 +69,17 @@ final class GroupAgent {
         return order;
     }
 
-    /** How long a lease lasts by the newest order. */
+    /**
+ * Returns the lease duration of the latest spec, at least one second.
+ */
     Duration leaseDuration() {
         return order.map(known -> Duration.ofSeconds(Math.max(1, known.spec().leaseSeconds())))
                 .orElse(Duration.ofSeconds(1));
     }
 
-    /** Takes note of the newest order; {@link #work} obeys it. */
+    /**
+ * Records the latest VolumeGroup for the next {@link #work}. Ignores a spec with a stale epoch.
+ */
     void tell(VolumeGroup newest) {
         Epoch seen = ledger.get().epochSeen();
         if (newest.spec().epoch().compareTo(seen) >= 0) {
@@ -82,7 +87,7 @@ final class GroupAgent {
         } else if (!refused.equals(newest.spec().epoch())) {
             refused = newest.spec().epoch();
             LOG.warn(
-                    "event=order-refused member={} group={} epoch={} seen={}",
+                    "event=stale-spec-rejected member={} group={} epoch={} seen={}",
                     self,
                     group,
                     refused,
@@ -94,7 +99,9 @@ final class GroupAgent {
         return gate.fence().lease().isPresent();
     }
 
-    /** Renews the lease, where this member is the primary. */
+    /**
+ * Renews the lease if this member is the primary. Stops writes if the Lease shows a newer epoch.
+ */
     void renewLease() {
         Optional<Epoch> higher = leases.renew(leaseDuration());
         if (higher.isPresent()) {
@@ -107,7 +114,9 @@ final class GroupAgent {
         }
     }
 
-    /** Does what there is to do now. */
+    /**
+ * Applies the latest spec to the ledger and runs the next action. Failures appear in the status message.
+ */
     void work() {
         lock.lock();
         try {
@@ -119,13 +128,13 @@ final class GroupAgent {
             }
         } catch (ReplicationException e) {
             LOG.warn(
-                    "event=work-failed member={} group={} reason=\"{}\"",
+                    "event=reconcile-failed member={} group={} reason=\"{}\"",
                     self,
                     group,
                     e.getMessage());
             message = String.valueOf(e.getMessage());
         } catch (RuntimeException e) {
-            message = "the agent's own fault: " + e;
+            message = "internal error in the volume agent: " + e;
             throw e;
         } finally {
             lock.unlock();
@@ -170,7 +179,9 @@ final class GroupAgent {
         return "";
     }
 
-    /** Whether a peer may send what it announces. */
+    /**
+ * Accepts or rejects a transfer that a peer offers.
+ */
     ReceiverRules.Ruling rule(Hello hello) {
         return admission()
                 .refusal(hello)

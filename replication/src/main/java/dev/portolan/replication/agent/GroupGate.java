@@ -11,8 +11,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The gate of one group. Writes share it; a cut, and every change of the ledger, has it alone: both
- * wait for running writes. Safe for use by many threads.
+ * The write gate of one volume group. Application writes hold a shared lock. Snapshots and ledger changes take it exclusively, and so wait for writes in flight. Thread-safe.
  */
 final class GroupGate {
     private final AgentClock clock;
@@ -32,7 +31,9 @@ final class GroupGate {
         return fence;
     }
 
-    /** Why nothing may be written at this moment; empty where it may. */
+    /**
+ * Returns the reason why writes are currently denied, or empty if they are permitted.
+ */
     Optional<String> denial() {
         return fence.denial(clock.nanos().getAsLong(), clock.wall().instant(), margin);
     }
@@ -41,11 +42,11 @@ final class GroupGate {
         try {
             if (!lock.readLock().tryLock(freezeLimit.toMillis(), TimeUnit.MILLISECONDS)) {
                 return new WriteGate.Denied(
-                        "frozen for a cut for more than " + freezeLimit.toSeconds() + " s");
+                        "writes have been frozen for a snapshot for more than " + freezeLimit.toSeconds() + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new WriteGate.Denied("interrupted while it waited for a cut");
+            return new WriteGate.Denied("interrupted while waiting for a snapshot to finish");
         }
         try {
             Optional<String> denial = denial();
@@ -60,7 +61,9 @@ final class GroupGate {
         }
     }
 
-    /** Runs while nothing is written. */
+    /**
+ * Runs an action while no write is in flight or can start.
+ */
     <T> T frozen(Supplier<T> cut) {
         lock.writeLock().lock();
         try {
@@ -70,7 +73,9 @@ final class GroupGate {
         }
     }
 
-    /** Changes what the gate goes by, while nothing is written. */
+    /**
+ * Updates the fence while writes are frozen.
+ */
     void change(UnaryOperator<Fence> change) {
         frozen(() -> {
             update(change);
@@ -78,7 +83,9 @@ final class GroupGate {
         });
     }
 
-    /** Changes how long the lease lasts; neither a write nor a cut is waited for. */
+    /**
+ * Updates the fence without waiting for writes or snapshots. Used for lease renewals.
+ */
     synchronized void update(UnaryOperator<Fence> change) {
         fence = change.apply(fence);
     }

@@ -8,8 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a group's ledger, the file that it is in and the gate that goes by it in step: what is on
- * disk is never behind. Changed under the lock of the {@link GroupAgent} alone; read by anybody.
+ * Holds a group's {@link Ledger} and persists each change before the write gate acts on it. Updates require the lock of the {@link GroupAgent}; reads are safe from any thread.
  */
 final class GroupLedger {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLedger.class);
@@ -34,7 +33,9 @@ final class GroupLedger {
         return gate.fence().ledger();
     }
 
-    /** Closed before it is written, open only after. */
+    /**
+ * Persists and activates a ledger. Writes are frozen until it is durable.
+ */
     void adopt(Ledger next) {
         if (next.equals(get())) {
             return;

@@ -14,8 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a change of ownership does to the claims' folders: what was written here and may be nowhere
- * else is kept, and a generation is put back. Used under the lock of the {@link GroupAgent}.
+ * Prepares a member's volumes for a change of primary: preserves local writes that may not have been replicated, and restores a snapshot generation on promotion. Callers hold the lock of the {@link GroupAgent}.
  */
 final class Handover {
     private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
@@ -29,12 +28,16 @@ final class Handover {
         this.holdings = holdings;
     }
 
-    /** What was kept aside last, for people; empty where nothing was. */
+    /**
+ * Returns a status message about the most recently preserved writes, or an empty string.
+ */
     String divergence() {
         return divergence;
     }
 
-    /** Makes the claims' folders what the history goes on from. */
+    /**
+ * Creates missing claims and restores generation {@code from}, or a newer one of the same history, into them.
+ */
     void promote(VolumeGroup order, Ledger ledger, Generation from) {
         for (VolumeGroup.ClaimStorage storage : order.spec().storage()) {
             ports.member().ensureClaim(order.namespace(), storage);
@@ -48,11 +51,7 @@ final class Handover {
                         .or(() -> holdings.store().find(from))
                         .orElseThrow(() ->
                                 new ReplicationException(
-                                        "generation "
-                                                + from
-                                                + " of "
-                                                + ledger.group()
-                                                + " is not held here"));
+                                        "generation " + from + " of " + ledger.group() + " is not stored on this member"));
         holdings.store().install(manifest, folders);
         holdings.installed(ledger.epochSeen(), manifest);
         LOG.info(
@@ -63,9 +62,8 @@ final class Handover {
     }
 
     /**
-     * What the last primary sent after the leader last looked: whole, of the epoch before, and
-     * therefore of the same history.
-     */
+ * Returns a generation that the previous primary delivered after the leader chose {@code from}. It is complete and from the previous epoch, so it extends the same history.
+ */
     private Optional<Manifest> newerOfTheLine(Epoch epoch, Generation from) {
         return holdings.newest()
                 .filter(newest -> newest.id().epoch().next().equals(epoch))
@@ -73,9 +71,8 @@ final class Handover {
     }
 
     /**
-     * Keeps what was written here and is perhaps nowhere else. Not needed after a step down whose
-     * last generation the history goes on from, nor where nothing was written after the floor.
-     */
+ * Copies the volumes to a divergence directory if they may hold unreplicated writes. Skips the copy after a clean step-down, or if they equal the generation that the new primary starts from.
+ */
     void keepWhatMayBeLost(VolumeGroup order, Ledger ledger) {
         Epoch wrote = ledger.writer();
         Generation floor = order.spec().promote().orElse(Generation.NONE);
@@ -93,10 +90,7 @@ final class Handover {
             Path kept =
                     holdings.store().keepDivergence(wrote, ports.clock().wall().instant(), folders);
             divergence =
-                    "what was written under epoch "
-                            + wrote
-                            + " and not taken over is kept as "
-                            + kept.getFileName();
+                    "unreplicated writes of epoch " + wrote + " are preserved in " + kept.getFileName();
             LOG.warn("event=divergence-kept group={} folder={}", ledger.group(), kept);
         }
     }

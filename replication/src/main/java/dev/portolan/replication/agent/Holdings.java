@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.util.Optional;
 
 /**
- * The generations that a member holds of a group, and whether the newest has been checked. Changed
- * under the lock of the {@link GroupAgent} alone; read by anybody.
+ * A member's stored snapshot generations of one volume group, and whether the newest has been verified. Updates require the lock of the {@link GroupAgent}; reads are safe from any thread.
  */
 final class Holdings {
     private static final Logger LOG = LoggerFactory.getLogger(Holdings.class);
@@ -41,7 +40,9 @@ final class Holdings {
         return verified;
     }
 
-    /** Checks, once, what an earlier run has left. */
+    /**
+ * On the first call, verifies the newest generation left by an earlier process, and quarantines it if it is corrupt.
+ */
     void check() {
         if (checked) {
             return;
@@ -59,20 +60,26 @@ final class Holdings {
         checked = true;
     }
 
-    /** Keeps a generation that was checked while it came to be. */
+    /**
+ * Commits a generation whose digests were computed or checked during staging.
+ */
     void keep(StagedGeneration staged) {
         staged.commit();
         verified = true;
     }
 
-    /** Drops, once for each order, what the history has gone on without. */
+    /**
+ * Deletes the generations that are not part of the spec's history, once per epoch.
+ */
     void dropBeyond(VolumeGroup.Spec order) {
         if (!droppedFor.equals(order.epoch())) {
             dropBeyond(order.epoch(), order.promote().orElse(Generation.NONE));
         }
     }
 
-    /** Notes that the claims' folders have been made what {@code manifest} says. */
+    /**
+ * Records that a generation was restored into the volumes, and deletes those that diverge from it.
+ */
     void installed(Epoch epoch, Manifest manifest) {
         verified = true;
         dropBeyond(epoch, manifest.id().number());

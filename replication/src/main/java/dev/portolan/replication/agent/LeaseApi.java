@@ -6,25 +6,22 @@ import dev.portolan.replication.lease.VolumeLease;
 import java.util.Optional;
 
 /**
- * The leases at the control cluster's API, as an agent uses them. Blocking with a deadline; throws
- * {@link dev.portolan.replication.ReplicationException} when there was no answer: a renewal may
- * then have taken effect or not. Safe for use by many threads.
+ * The volume agent's client for Lease objects in the control cluster. Calls block with a timeout, and throw {@link dev.portolan.replication.ReplicationException} if there is no response; a renewal may then have been applied or not. Thread-safe.
  */
 public interface LeaseApi {
-    /** The lease as it is now. */
+    /**
+ * Reads a group's lease, or returns empty if it does not exist.
+ */
     Optional<Held> find(GroupName group);
 
     /**
-     * Writes {@code lease} over the version that is {@code known}.
-     *
-     * @return the new version; empty where somebody has changed the object since
-     */
+ * Replaces the lease if it is still at the given version.
+ * @return the new version, or empty on a conflict
+ */
     Optional<Held> renew(Held known, VolumeLease lease);
 
     /**
-     * A lease at one version.
-     *
-     * @param resourceVersion opaque
-     */
+ * A lease and its opaque Kubernetes resourceVersion.
+ */
     record Held(VolumeLease lease, String resourceVersion) {}
 }

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Renews the lease of one group while this member is its primary. One thread. */
+/**
+ * Renews the lease of one volume group while this member is its primary. Not thread-safe.
+ */
 final class LeaseKeeper {
     private final ClusterName self;
     private final GroupName group;
@@ -28,10 +30,9 @@ final class LeaseKeeper {
     }
 
     /**
-     * Renews once, if it is this member's to renew.
-     *
-     * @return the epoch of the lease where that is higher than any that this member was told of
-     */
+ * Renews the lease if this member holds it, with one retry after a conflict.
+ * @return the lease's epoch if it is newer than any this member has seen, which means that the member was deposed
+ */
     Optional<Epoch> renew(Duration duration) {
         Ledger ledger = gate.fence().ledger();
         if (!ledger.role().equals(Optional.of(Role.Primary))) {
@@ -64,8 +65,8 @@ final class LeaseKeeper {
 
     private boolean renew(LeaseApi.Held held, Epoch epoch, Duration duration) {
         gate.update(fence -> fence.atMost(duration));
-        // Noted before the request leaves: a seal that comes later finds this lease shorter than it
-        // thinks, never longer.
+        // Read the clocks before sending, so the lease expires here no later than the leader
+        // assumes.
         long nanos = clock.nanos().getAsLong();
         Instant wall = clock.wall().instant();
         known = Optional.empty();

@@ -11,15 +11,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an agent must not forget of one group: it is on disk before anything is done by it. Only
- * goes forward: no lower epoch is obeyed, and who has stopped under an epoch never writes under it
- * again.
- *
- * @param epochSeen the highest epoch that it was told of
- * @param role under that epoch; empty while only the epoch is known, which is a reason to stop
- * @param writer under which epoch the claims' folders hold what this member wrote last; {@link
- *     Epoch#NONE} where they hold nothing that counts
- * @param stepDown the last time that it stopped as it was told
+ * A volume agent's persistent fencing state for one group, written to {@code ledger.json} before the agent acts on it. The epoch never decreases, and a member that stepped down never writes in that epoch again.
+ * @param epochSeen the highest epoch seen in a spec or in the Lease
+ * @param role the role in that epoch; empty, which denies writes, until its spec arrives
+ * @param writer the epoch in which this member last wrote the volumes, or {@link Epoch#NONE} if their content is obsolete
+ * @param stepDown the most recent completed step-down
  */
 public record Ledger(
         String group,
@@ -47,7 +43,9 @@ public record Ledger(
                 Optional.empty());
     }
 
-    /** What follows from an order: this very ledger where nothing does. */
+    /**
+ * Returns the ledger after applying a spec. Ignores a stale epoch, and never turns a secondary into a primary within an epoch.
+ */
     Ledger obey(VolumeGroup.Spec order) {
         int newer = order.epoch().compareTo(epochSeen);
         if (newer < 0) {
@@ -65,19 +63,25 @@ public record Ledger(
                 stepDown);
     }
 
-    /** The lease is somebody's under a higher epoch: the order will come, the writing ends now. */
+    /**
+ * Records a newer epoch seen in the Lease. Writes stop at once, before that epoch's spec arrives.
+ */
     Ledger overtaken(Epoch epoch) {
         return epoch.compareTo(epochSeen) <= 0
                 ? this
                 : new Ledger(group, namespace, claims, epoch, Optional.empty(), writer, stepDown);
     }
 
-    /** From now on the claims' folders are what is written under the epoch seen. */
+    /**
+ * Marks the local volumes as the authoritative content of the current epoch.
+ */
     Ledger wrote() {
         return new Ledger(group, namespace, claims, epochSeen, role, epochSeen, stepDown);
     }
 
-    /** What the claims' folders hold does not count any more. */
+    /**
+ * Marks the content of the local volumes as obsolete.
+ */
     Ledger wroteNothing() {
         return new Ledger(group, namespace, claims, epochSeen, role, Epoch.NONE, stepDown);
     }
@@ -97,7 +101,9 @@ public record Ledger(
         return stepDown.map(down -> down.epoch().equals(epochSeen)).orElse(false);
     }
 
-    /** Whether what was written last was handed over whole: the history goes on from its end. */
+    /**
+ * Returns true if this member stepped down in the previous epoch and the new history includes its final generation.
+ */
     boolean handedOver(Generation floor) {
         return stepDown.map(down ->
                         down.epoch().equals(writer)
@@ -106,17 +112,22 @@ public record Ledger(
                 .orElse(false);
     }
 
-    /** Whether it may write, given a lease. */
+    /**
+ * Returns true if this member may write while it holds a valid lease.
+ */
     boolean isWriter() {
         return role.equals(Optional.of(Role.Primary))
                 && writer.equals(epochSeen)
                 && !epochSeen.equals(Epoch.NONE);
     }
 
-    /** What to do next, as far as the ledger tells. */
+    /**
+ * Returns the agent's next action.
+ * @param promote the generation that a new primary starts from
+ */
     Duty duty(Optional<Generation> promote) {
         if (role.isEmpty()) {
-            return new Duty.Wait("epoch " + epochSeen + " has begun; waits for its order");
+            return new Duty.Wait("waiting for the VolumeGroup spec of epoch " + epochSeen);
         }
         return switch (role.get()) {
             case Primary -> primaryDuty(promote);
@@ -134,7 +145,7 @@ public record Ledger(
             return new Duty.Serve();
         }
         if (writer.next().equals(epochSeen)) {
-            // The writer of the epoch before, or the first of all: the folders are the history.
+            // This is the first primary or the previous one, so the local volumes are up to date.
             return new Duty.TakeOver();
         }
         return promote.<Duty>map(Duty.Promote::new)

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A ledger on disk: the old one or the new one, never something between. */
+/**
+ * The file that stores a {@link Ledger}. Writes replace it atomically.
+ */
 final class LedgerFile {
     static final String NAME = "ledger.json";
     private final Path file;
@@ -31,7 +33,9 @@ final class LedgerFile {
         }
     }
 
-    /** Returns once it is durable. */
+    /**
+ * Writes the ledger and returns once it is durable.
+ */
     void write(Ledger ledger) {
         try {
             Disk.replace(file, Json.document(ledger).toBytes());

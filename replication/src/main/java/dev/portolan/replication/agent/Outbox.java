@@ -21,8 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Brings the newest generation to every target, one transfer to each at a time, each on a virtual
- * thread: a slow target holds up neither the cuts nor the others. Safe for use by many threads.
+ * Replicates a primary's newest snapshot generation to its targets. Each target has at most one transfer in flight, on its own virtual thread, so a slow target delays neither snapshots nor other targets. Thread-safe.
  */
 final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
@@ -35,7 +34,9 @@ final class Outbox {
     /** Guarded by this. */
     private final Map<ClusterName, Lane> lanes = new TreeMap<>();
 
-    /** What is known of one target. */
+    /**
+ * The replication progress of one target.
+ */
     private static final class Lane {
         private boolean busy;
         private GenerationId acknowledged =
@@ -55,10 +56,9 @@ final class Outbox {
     }
 
     /**
-     * Begins what transfers there are to begin.
-     *
-     * @return what the last transfers failed with; empty where none did
-     */
+ * Starts a transfer to every idle target that lacks the newest generation of {@code epoch}.
+ * @return the errors of the most recent transfers, or an empty string
+ */
     synchronized String send(List<VolumeGroup.Target> targets, Epoch epoch) {
         lanes.keySet().retainAll(targets.stream().map(VolumeGroup.Target::member).toList());
         List<String> failures = new ArrayList<>();
@@ -118,7 +118,9 @@ final class Outbox {
         }
     }
 
-    /** The newest generation that each target has acknowledged. */
+    /**
+ * Returns the newest generation that each target has acknowledged.
+ */
     synchronized List<VolumeGroup.Sent> acknowledged() {
         return lanes.entrySet().stream()
                 .map(lane ->

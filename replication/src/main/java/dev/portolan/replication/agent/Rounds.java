@@ -10,9 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * An agent's loops, each on a virtual thread: they stand still while the machine does, and a round
- * that fails by a fault nobody has thought of is told, and followed by the next one. {@link #close}
- * ends them all.
+ * Runs the periodic tasks of a volume agent, each on a virtual thread. An unexpected exception is logged, and the task runs again after a backoff. Tasks wait while the simulated machine is paused. {@link #close} stops them all.
  */
 final class Rounds implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Rounds.class);
@@ -25,8 +23,8 @@ final class Rounds implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param afterFault how long to wait after a round that failed
-     */
+ * @param owner the prefix of the thread names
+ */
     Rounds(String owner, Running running, Duration afterFault) {
         this.owner = owner;
         this.running = running;
@@ -34,10 +32,9 @@ final class Rounds implements AutoCloseable {
     }
 
     /**
-     * Runs a round again and again from now on.
-     *
-     * @param round says how long to wait until the next
-     */
+ * Starts a task that repeats until {@link #close}.
+ * @param round runs the task once and returns the delay until the next run
+ */
     void repeat(String name, Supplier<Duration> round) {
         Thread thread =
                 Thread.ofVirtual().name(owner + "-" + name).unstarted(() -> loop(name, round));
@@ -60,7 +57,7 @@ final class Rounds implements AutoCloseable {
         try {
             return round.get();
         } catch (RuntimeException e) {
-            LOG.error("event=round-failed owner={} loop={}", owner, name, e);
+            LOG.error("event=loop-iteration-failed owner={} loop={}", owner, name, e);
             return afterFault;
         }
     }

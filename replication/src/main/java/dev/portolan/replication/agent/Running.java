@@ -1,14 +1,17 @@
 package dev.portolan.replication.agent;
 
 /**
- * Holds the agent where its machine stands still: the simulator's way to freeze what runs inside a
- * member.
+ * A hook through which the simulator blocks the volume agent while its member cluster is paused.
  */
 @FunctionalInterface
 public interface Running {
-    /** A machine that never stands still. */
+    /**
+ * A barrier that never blocks.
+ */
     Running ALWAYS = () -> {};
 
-    /** Returns once the machine runs. */
+    /**
+ * Blocks until the member is running.
+ */
     void await() throws InterruptedException;
 }

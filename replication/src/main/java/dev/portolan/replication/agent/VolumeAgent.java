@@ -25,11 +25,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The running volume agent of one member: holds its write gate, obeys the VolumeGroup objects in
- * its member, renews the leases of its primaries, cuts, sends and receives generations. Goes on
- * through failures of both APIs and of peers. What it knew before a restart it reads from its data
- * folder before the gate is handed out. {@link #close} ends its threads; nothing is written through
- * the gate for longer than a lease after that.
+ * The volume agent of one member cluster. Provides the write gate, reconciles the member's VolumeGroup objects, renews leases, and takes, sends and receives snapshot generations.
+ * 
+ * <p>The agent keeps running through API and peer failures. After a restart it loads its persisted state before it exposes the gate. {@link #close} stops its threads; protected volumes then stay writable for at most one lease duration.
  */
 public final class VolumeAgent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeAgent.class);
@@ -65,17 +63,16 @@ public final class VolumeAgent implements AutoCloseable {
     }
 
     /**
-     * Starts; returns once the gate knows everything that is on disk.
-     *
-     * @param data a folder that survives the agent, for it alone
-     * @throws ReplicationException when the folder or the listener cannot be had
-     */
+ * Starts the agent, and returns once the gate reflects the persisted state.
+ * @param data a persistent directory for the agent's exclusive use
+ * @throws ReplicationException if the directory or the listener cannot be opened
+ */
     public static VolumeAgent start(
             ClusterName self, AgentPorts ports, Path data, VolumeAgentOptions options) {
         var agent = new VolumeAgent(self, ports, data, options);
         try {
             agent.reopen();
-            agent.rounds.repeat("orders", agent::readOrders);
+            agent.rounds.repeat("poll", agent::readOrders);
         } catch (ReplicationException e) {
             agent.close();
             throw e;
@@ -83,12 +80,16 @@ public final class VolumeAgent implements AutoCloseable {
         return agent;
     }
 
-    /** Every write to a claim of this member goes through it. */
+    /**
+ * Returns the gate that every write to a claim of this member must pass.
+ */
     public WriteGate gate() {
         return gate;
     }
 
-    /** The local port of the receiver. */
+    /**
+ * Returns the local port on which the agent receives generations.
+ */
     public int receiverPort() {
         return listener.getLocalPort();
     }
@@ -106,7 +107,7 @@ public final class VolumeAgent implements AutoCloseable {
     private GroupAgent open(Ledger ledger, Path folder) {
         var group = new GroupAgent(self, ledger, folder, ports, gate, options);
         groups.put(group.group(), group);
-        rounds.repeat("work-" + group.group(), () -> work(group));
+        rounds.repeat("reconcile-" + group.group(), () -> work(group));
         rounds.repeat("lease-" + group.group(), renewal(group));
         rounds.repeat("status-" + group.group(), report(group));
         return group;
@@ -118,7 +119,7 @@ public final class VolumeAgent implements AutoCloseable {
                 tell(order);
             }
         } catch (ReplicationException e) {
-            LOG.debug("event=orders-unread member={} reason=\"{}\"", self, e.getMessage());
+            LOG.debug("event=volume-group-list-failed member={} reason=\"{}\"", self, e.getMessage());
         }
         return options.poll();
     }
@@ -136,7 +137,7 @@ public final class VolumeAgent implements AutoCloseable {
             known.tell(order);
         } catch (IllegalArgumentException | ReplicationException e) {
             LOG.warn(
-                    "event=order-not-understood member={} order={}/{} reason=\"{}\"",
+                    "event=volume-group-rejected member={} object={}/{} reason=\"{}\"",
                     self,
                     order.namespace(),
                     order.name(),
@@ -149,7 +150,9 @@ public final class VolumeAgent implements AutoCloseable {
         return options.poll();
     }
 
-    /** Renews one group's lease; says so where that begins or ends to fail. */
+    /**
+ * Returns the task that renews a group's lease. It logs only when the outcome changes.
+ */
     private Supplier<Duration> renewal(GroupAgent group) {
         var failure = new AtomicReference<>("");
         return () -> {
@@ -172,7 +175,9 @@ public final class VolumeAgent implements AutoCloseable {
         };
     }
 
-    /** Writes one group's status where it has changed. */
+    /**
+ * Returns the task that writes a group's status when it has changed.
+ */
     private Supplier<Duration> report(GroupAgent group) {
         var written = new AtomicReference<>(VolumeGroup.Status.EMPTY);
         return () -> {
@@ -186,7 +191,7 @@ public final class VolumeAgent implements AutoCloseable {
                 written.set(status);
             } catch (ReplicationException e) {
                 LOG.debug(
-                        "event=status-unwritten member={} group={} reason=\"{}\"",
+                        "event=status-update-failed member={} group={} reason=\"{}\"",
                         self,
                         group.group(),
                         e.getMessage());
@@ -198,7 +203,7 @@ public final class VolumeAgent implements AutoCloseable {
     private ReceiverRules.Ruling rule(Hello hello) {
         GroupAgent group = groups.get(hello.group());
         return group == null
-                ? new ReceiverRules.Refused(self + " has no part in " + hello.group())
+                ? new ReceiverRules.Refused(self + " has no VolumeGroup for " + hello.group())
                 : group.rule(hello);
     }
 

@@ -6,14 +6,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How a volume agent goes about it.
- *
- * @param poll between two readings of its orders
- * @param writeMargin the last part of a lease, in which no write is begun
- * @param freezeLimit how long a write waits for a cut before it is denied
- * @param transferTimeout without a byte from the other agent for this long, a transfer has failed
- * @param key what agents prove to each other that they belong together with; without one, anybody
- *     who reaches the port may talk
+ * Options of a volume agent.
+ * @param poll the time between reads of the VolumeGroup objects
+ * @param writeMargin the time before lease expiry in which no write may start
+ * @param freezeLimit the time that a write waits for a snapshot before it is denied
+ * @param transferTimeout the idle timeout of a transfer
+ * @param key the key with which agents authenticate each other; if empty, any client that reaches the port is trusted
  */
 public record VolumeAgentOptions(
         Duration poll,
@@ -29,7 +27,9 @@ public record VolumeAgentOptions(
                     Duration.ofSeconds(20),
                     Optional.empty());
 
-    /** Follows orders within a quarter of a second: for the demo. */
+    /**
+ * Timings for the demo: the agent polls five times per second.
+ */
     public static final VolumeAgentOptions DEMO =
             new VolumeAgentOptions(
                     Duration.ofMillis(200),

@@ -1,6 +1,5 @@
 /**
- * Inside a member: who may write its protected volumes at this moment, and the loop that obeys the
- * control cluster, cuts generations, sends and receives them.
+ * The volume agent that runs in each member cluster. The agent reconciles the VolumeGroup objects written by the control cluster, fences writes to protected volumes, and takes, sends and receives snapshot generations.
  */
 @NullMarked
 package dev.portolan.replication.agent;

@@ -18,7 +18,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Files that are there after a crash, and folders that go away whole. */
+/**
+ * File system operations for snapshot storage: crash-safe writes, fsync, recursive deletion and POSIX permissions.
+ */
 public final class Disk {
     private static final PosixFilePermission[] BITS = {
         PosixFilePermission.OTHERS_EXECUTE,
@@ -34,7 +36,9 @@ public final class Disk {
 
     private Disk() {}
 
-    /** Replaces a file: after a crash it holds all of the old content or all of the new. */
+    /**
+ * Replaces a file so that after a crash it has either the old or the new content.
+ */
     public static void replace(Path file, byte[] content) throws IOException {
         Path staged = file.resolveSibling(file.getFileName() + ".new");
         try (FileChannel channel =
@@ -53,14 +57,18 @@ public final class Disk {
         sync(parent(file));
     }
 
-    /** Makes a file's content, or the names in a folder, durable. */
+    /**
+ * Calls fsync on a file or directory.
+ */
     static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /** Makes a folder with the folders above it, so that its name is there after a crash too. */
+    /**
+ * Creates a directory and its missing ancestors, and syncs each parent so that they survive a crash.
+ */
     public static void createFolder(Path folder) throws IOException {
         if (Files.isDirectory(folder)) {
             return;
@@ -72,10 +80,9 @@ public final class Disk {
     }
 
     /**
-     * Makes a written tree durable: every file, then every folder.
-     *
-     * @param durable files that are already
-     */
+ * Syncs every file in a tree, then every directory.
+ * @param durable files to skip
+ */
     static void syncTree(Path root, Set<Path> durable) throws IOException {
         List<Path> folders = new ArrayList<>();
         var syncer = new Syncer();
@@ -107,7 +114,9 @@ public final class Disk {
         }
     }
 
-    /** Removes a folder with everything in it, if it is there; links are not followed. */
+    /**
+ * Deletes a directory tree if it exists, without following symbolic links.
+ */
     static void remove(Path root) throws IOException {
         if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
             empty(root);
@@ -115,7 +124,9 @@ public final class Disk {
         }
     }
 
-    /** Removes everything in a folder; links are not followed. */
+    /**
+ * Deletes everything inside a directory, without following symbolic links.
+ */
     static void empty(Path root) throws IOException {
         Files.walkFileTree(
                 root,
@@ -157,7 +168,9 @@ public final class Disk {
         return bits;
     }
 
-    /** As {@link #permit}, durably, also where the folder cannot be read afterwards. */
+    /**
+ * Sets and syncs a directory's permissions. Opens it first, because the new mode may forbid reading.
+ */
     static void permitFolder(Path folder, int permissions) throws IOException {
         if (permissions(folder) != permissions) {
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
@@ -182,7 +195,7 @@ public final class Disk {
     static Path parent(Path path) {
         Path parent = path.getParent();
         if (parent == null) {
-            throw new IllegalArgumentException(path + " is in no folder");
+            throw new IllegalArgumentException(path + " has no parent directory");
         }
         return parent;
     }

@@ -1,17 +1,28 @@
 package dev.portolan.replication.generation;
 
-/** One path of a generation. */
+/**
+ * A directory, symbolic link or regular file in the {@link Manifest} of a snapshot.
+ */
 public sealed interface Entry {
-    /** The longest path that is taken, in characters. */
+    /**
+ * The maximum length of a path, in characters.
+ */
     int LONGEST_PATH = 4096;
 
-    /** The claim that it is in. */
+    /**
+ * Returns the name of the claim whose volume contains this entry.
+ */
     String claim();
 
-    /** Below the claim's folder, parted by {@code /}; never leads out of it. */
+    /**
+ * Returns the {@code /}-separated path relative to the volume's root. It never escapes the volume.
+ */
     String path();
 
-    /** A folder, so that empty ones exist as well; permissions are POSIX bits, {@code 0755}. */
+    /**
+ * A directory, listed so that empty ones are restored too.
+ * @param permissions POSIX mode bits, such as {@code 0755}
+ */
     record Folder(String claim, String path, int permissions) implements Entry {
         public Folder {
             check(claim, path);
@@ -32,18 +43,20 @@ public sealed interface Entry {
         }
     }
 
-    /** A peer's list of paths must not lead out of the claims' folders. */
+    /**
+ * Rejects path traversal, because manifests come from peers.
+ */
     private static void check(String claim, String path) {
         if (claim.isEmpty() || claim.contains("/") || claim.equals(".") || claim.equals("..")) {
-            throw new IllegalArgumentException("\"" + claim + "\" is not the name of a claim");
+            throw new IllegalArgumentException("\"" + claim + "\" is not a valid claim name");
         }
         if (path.isEmpty() || path.length() > LONGEST_PATH || path.indexOf(0) >= 0) {
-            throw new IllegalArgumentException("a path of 1 to " + LONGEST_PATH + " characters");
+            throw new IllegalArgumentException("a path must have 1 to " + LONGEST_PATH + " characters and no NUL");
         }
         for (String part : path.split("/", -1)) {
             if (part.isEmpty() || part.equals(".") || part.equals("..")) {
                 throw new IllegalArgumentException(
-                        "\"" + path + "\" does not stay inside of its claim");
+                        "path \"" + path + "\" must be relative, without empty, '.' or '..' components");
             }
         }
     }

@@ -13,13 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads a claim's folder into entries. Every byte is read: neither a size nor a time of change is
- * taken for a proof that a file is the same.
+ * Scans a volume's directory into manifest entries. Hashes every byte: size and modification time do not prove that a file is unchanged.
  */
 final class FolderReader {
     private FolderReader() {}
 
-    /** What is done with a file's bytes beside their digests being taken. */
+    /**
+ * The destination to which files are copied while they are hashed.
+ */
     @FunctionalInterface
     interface Copy {
         OutputStream open(String path) throws IOException;
@@ -27,7 +28,9 @@ final class FolderReader {
 
     static final Copy NOWHERE = path -> OutputStream.nullOutputStream();
 
-    /** In the order of the paths, folders before what is in them. */
+    /**
+ * Returns the entries sorted by path, so directories precede their contents.
+ */
     static List<Entry> read(String claim, Path folder, Copy copy) throws IOException {
         List<Path> paths = new ArrayList<>();
         Files.walkFileTree(
@@ -65,11 +68,7 @@ final class FolderReader {
         }
         if (!Files.isRegularFile(path)) {
             throw new IOException(
-                    claim
-                            + "/"
-                            + name
-                            + " is neither a file nor a folder nor a link, and cannot be"
-                            + " part of a generation");
+                    "cannot snapshot " + claim + "/" + name + ": not a regular file, directory or symbolic link");
         }
         try (InputStream in = Files.newInputStream(path);
                 OutputStream out = copy.open(name)) {

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * How a store lies on disk: {@code e5-g41} with {@code manifest} and {@code content/CLAIM/PATH},
- * {@code staging-…}, {@code divergence-e5}, {@code damaged-e5-g41}. Folders come to be and go by
- * one rename each. The store's owner keeps two threads from one folder.
+ * The directory layout of a {@link GenerationStore}: {@code e5-g41} (epoch 5, generation 41) with {@code manifest} and {@code content/CLAIM/PATH}, plus {@code staging-…}, {@code divergence-e5} and {@code damaged-e5-g41}.
+ * 
+ * <p>A generation is added or removed by one atomic rename. Callers must not use the same directory from two threads.
  */
 final class GenerationFolders {
     static final String MANIFEST = "manifest";
@@ -39,8 +39,8 @@ final class GenerationFolders {
     }
 
     /**
-     * What is complete; clears away what an interrupted run has left, sets aside what is broken.
-     */
+ * Returns the complete generations. Deletes leftover staging directories, and quarantines generations with a missing or invalid manifest.
+ */
     Map<GenerationId, Manifest> open() throws IOException {
         Map<GenerationId, Manifest> complete = new TreeMap<>();
         Disk.createFolder(root);
@@ -67,7 +67,9 @@ final class GenerationFolders {
         }
     }
 
-    /** One generation's damage; any other {@link IOException} is the disk's failure. */
+    /**
+ * Corruption of one generation. Any other {@link IOException} is treated as a disk failure.
+ */
     private static final class DamagedException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -81,12 +83,12 @@ final class GenerationFolders {
         try {
             bytes = Files.readAllBytes(folder(id).resolve(MANIFEST));
         } catch (NoSuchFileException e) {
-            throw new DamagedException("it has no manifest", e);
+            throw new DamagedException("the manifest is missing", e);
         }
         try {
             Manifest manifest = Manifest.parse(bytes);
             if (!manifest.id().equals(id) || !manifest.group().equals(group)) {
-                throw new IOException("it is " + manifest.id() + " of " + manifest.group());
+                throw new IOException("the manifest belongs to " + manifest.id() + " of " + manifest.group());
             }
             return manifest;
         } catch (IOException e) {
@@ -110,22 +112,26 @@ final class GenerationFolders {
         return Files.createTempDirectory(root, STAGING + name + "-");
     }
 
-    /** Gives a durable folder its name, durably. */
+    /**
+ * Atomically renames an already synced directory, and syncs the store's root.
+ */
     void rename(Path folder, Path name) throws IOException {
         Files.move(folder, name, StandardCopyOption.ATOMIC_MOVE);
         Disk.sync(root);
     }
 
     /**
-     * Takes a generation away, durably; what is left of it goes now or when the store is opened.
-     */
+ * Removes a generation by a durable rename, then deletes its files. {@link #open} cleans up any that remain.
+ */
     void drop(GenerationId id) throws IOException {
         Path gone = newStaging(id + "-gone");
         rename(folder(id), gone.resolve(CONTENT));
         discard(gone);
     }
 
-    /** Keeps a damaged generation for people, in the place of an earlier one. */
+    /**
+ * Moves a corrupt generation aside for inspection, replacing any earlier quarantined one.
+ */
     void setAside(GenerationId id, String reason) throws IOException {
         for (Path path : list()) {
             if (String.valueOf(path.getFileName()).startsWith(DAMAGED)) {
@@ -135,7 +141,7 @@ final class GenerationFolders {
         Path aside = root.resolve(DAMAGED + id);
         rename(folder(id), aside);
         LOG.error(
-                "event=generation-set-aside group={} folder={} reason=\"{}\"",
+                "event=generation-quarantined group={} directory={} reason=\"{}\"",
                 group,
                 aside,
                 reason);
@@ -145,7 +151,7 @@ final class GenerationFolders {
         try {
             Disk.remove(staging);
         } catch (IOException e) {
-            LOG.warn("event=staging-left folder={} reason=\"{}\"", staging, e.getMessage());
+            LOG.warn("event=staging-cleanup-failed directory={} reason=\"{}\"", staging, e.getMessage());
         }
     }
 }

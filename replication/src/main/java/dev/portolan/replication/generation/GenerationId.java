@@ -9,15 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One cut, named so that two cuts of the same number under different epochs stay apart. Later
- * epochs come after earlier ones, whatever the numbers.
+ * The identity of a snapshot generation. Includes the epoch, because different primaries may use the same number. Ordered by epoch, then by number.
  */
 public record GenerationId(Epoch epoch, Generation number) implements Comparable<GenerationId> {
     private static final Pattern FOLDER = Pattern.compile("e(\\d+)-g(\\d+)");
     private static final Comparator<GenerationId> ORDER =
             Comparator.comparing(GenerationId::epoch).thenComparing(GenerationId::number);
 
-    /** Reads a folder's name; empty where it is not one of a generation. */
+    /**
+ * Parses a name such as {@code e5-g41}, or returns empty if it has another form.
+ */
     static Optional<GenerationId> parse(String folder) {
         Matcher matcher = FOLDER.matcher(folder);
         return matcher.matches()
@@ -33,7 +34,9 @@ public record GenerationId(Epoch epoch, Generation number) implements Comparable
         return ORDER.compare(this, other);
     }
 
-    /** {@code e5-g41}. */
+    /**
+ * Returns the generation's directory name, such as {@code e5-g41}.
+ */
     @Override
     public String toString() {
         return "e" + epoch + "-g" + number;

@@ -19,16 +19,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The complete generations that one member holds of one group, in a folder of their own: {@code
- * e5-g41/manifest} and {@code e5-g41/content/CLAIM/PATH}. A generation is made in {@code
- * staging-…}, made durable, and comes to be by one rename; it goes by one as well: there is no half
- * of one, whenever the power goes. Nothing in it changes meanwhile. The newest {@link #KEPT} are
- * kept, and as {@code damaged-e5-g41} the last one that turned out to be damaged, for people.
- *
- * <p>Safe for use by many threads. Throws {@link ReplicationException} where the disk fails.
+ * The on-disk store of one volume group's snapshot generations on one member. Each has {@code e5-g41/manifest} and {@code e5-g41/content/CLAIM/PATH}.
+ * 
+ * <p>A generation is built in {@code staging-…}, synced, and published by an atomic rename. Removal is also a rename, so a power loss never leaves a partial generation. Generations are immutable. The store retains the newest {@link #KEPT}, and the last corrupt one as {@code damaged-e5-g41} for inspection.
+ * 
+ * <p>Thread-safe. Throws {@link ReplicationException} on I/O errors.
  */
 public final class GenerationStore {
-    /** How many generations are kept. */
+    /**
+ * The number of generations that pruning retains.
+ */
     public static final int KEPT = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(GenerationStore.class);
@@ -49,7 +49,9 @@ public final class GenerationStore {
         this.complete = new TreeMap<>(complete);
     }
 
-    /** Opens the store in {@code root}, and clears away what an interrupted run has left. */
+    /**
+ * Opens the store in {@code root}, and cleans up after a crash.
+ */
     public static GenerationStore open(GroupName group, Path root) {
         var folders = new GenerationFolders(group, root);
         try {
@@ -63,19 +65,25 @@ public final class GenerationStore {
         return group;
     }
 
-    /** The newest complete generation. */
+    /**
+ * Returns the newest complete generation.
+ */
     public synchronized Optional<Manifest> newest() {
         return complete.isEmpty() ? Optional.empty() : Optional.of(complete.lastEntry().getValue());
     }
 
-    /** The generation of this number that was cut under the highest epoch. */
+    /**
+ * Returns the generation with this number; if there are several, the one with the highest epoch.
+ */
     public synchronized Optional<Manifest> find(Generation number) {
         return complete.descendingMap().values().stream()
                 .filter(manifest -> manifest.id().number().equals(number))
                 .findFirst();
     }
 
-    /** Keeps the newest generation from going while it is read. */
+    /**
+ * Protects the newest generation from pruning while it is read.
+ */
     public synchronized Optional<Pin> pinNewest() {
         return newest().map(manifest -> {
             pins.merge(manifest.id(), 1, Integer::sum);
@@ -83,7 +91,9 @@ public final class GenerationStore {
         });
     }
 
-    /** A generation that stays until this is closed. */
+    /**
+ * A handle that protects a generation from pruning until it is closed.
+ */
     public final class Pin implements AutoCloseable {
         private final Manifest manifest;
 
@@ -103,17 +113,17 @@ public final class GenerationStore {
         }
     }
 
-    /** The file of an entry of a complete generation. */
+    /**
+ * Returns the path of a file in a complete generation.
+ */
     public Path file(GenerationId id, Entry.Content entry) {
         return GenerationFolders.place(folders.folder(id), entry);
     }
 
     /**
-     * Copies the claims' folders while nobody writes them. Not yet part of the store: {@link
-     * StagedGeneration#commit} makes it so, after the writers have gone on.
-     *
-     * @param claims their folders
-     */
+ * Copies the volumes into a staging directory. The caller freezes writes during this call, and can resume them before {@link StagedGeneration#commit}.
+ * @param claims the volume directories, by claim name
+ */
     public StagedGeneration stage(GenerationId id, Instant cutTime, Map<String, Path> claims) {
         Path staging = newStaging(id);
         try {
@@ -122,11 +132,13 @@ public final class GenerationStore {
             return new StagedGeneration(this, staging, new Manifest(group, id, cutTime, entries));
         } catch (IOException | IllegalArgumentException e) {
             discard(staging);
-            throw new ReplicationException("cannot cut " + group + " " + id, e);
+            throw new ReplicationException("cannot take snapshot " + id + " of " + group, e);
         }
     }
 
-    /** A place for a generation that is being received. */
+    /**
+ * Creates an empty staging directory for a generation that is being received.
+ */
     public StagedGeneration begin(Manifest manifest) {
         return new StagedGeneration(this, newStaging(manifest.id()), manifest);
     }
@@ -148,7 +160,7 @@ public final class GenerationStore {
                 complete.put(manifest.id(), manifest);
             }
         } catch (IOException e) {
-            throw new ReplicationException("cannot keep " + group + " " + manifest.id(), e);
+            throw new ReplicationException("cannot commit generation " + manifest.id() + " of " + group, e);
         }
         prune();
     }
@@ -160,8 +172,8 @@ public final class GenerationStore {
                 try {
                     drop(id);
                 } catch (IOException e) {
-                    // The new one is kept all the same; the next commit tries again.
-                    LOG.warn("event=surplus-left group={} id={} reason=\"{}\"", group, id, e);
+                    // The commit has still succeeded. The next one prunes again.
+                    LOG.warn("event=prune-failed group={} id={} reason=\"{}\"", group, id, e);
                 }
             }
         }
@@ -173,9 +185,8 @@ public final class GenerationStore {
     }
 
     /**
-     * Drops, durably, the generations that were cut under an earlier epoch and are above {@code
-     * floor}: the history has gone on without them.
-     */
+ * Durably deletes the generations of earlier epochs that are numbered above {@code floor}. The new primary started without them, so they are not part of its history.
+ */
     public synchronized void dropBeyond(Epoch epoch, Generation floor) {
         try {
             for (GenerationId id : List.copyOf(complete.keySet())) {
@@ -189,15 +200,17 @@ public final class GenerationStore {
         }
     }
 
-    /** Sets a generation aside that has turned out to be damaged. */
+    /**
+ * Moves a corrupt generation aside for inspection.
+ */
     public synchronized void dropDamaged(Manifest manifest) {
         try {
             if (complete.containsKey(manifest.id())) {
-                folders.setAside(manifest.id(), "its content is damaged");
+                folders.setAside(manifest.id(), "content verification failed");
                 complete.remove(manifest.id());
             }
         } catch (IOException e) {
-            throw new ReplicationException("cannot drop " + manifest.id() + " of " + group, e);
+            throw new ReplicationException("cannot quarantine " + manifest.id() + " of " + group, e);
         }
     }
 
@@ -216,21 +229,21 @@ public final class GenerationStore {
     }
 
     /**
-     * Makes the claims' folders what they were at the cut. Can be interrupted at any point and
-     * begun again.
-     *
-     * @param claims their folders
-     */
+ * Verifies a generation and replaces the volumes' content with it. Safe to repeat after an interruption.
+ * @param claims the volume directories, by claim name
+ */
     public void install(Manifest manifest, Map<String, Path> claims) {
         verify(manifest);
         try {
             new VolumeFolders(claims).putBack(manifest.entries(), folders.folder(manifest.id()));
         } catch (IOException e) {
-            throw new ReplicationException("cannot put back " + manifest.id() + " of " + group, e);
+            throw new ReplicationException("cannot restore " + manifest.id() + " of " + group, e);
         }
     }
 
-    /** Whether the claims' folders are at this moment exactly what {@code manifest} says. */
+    /**
+ * Returns true if the current content of the volumes equals the manifest.
+ */
     public boolean isLive(Manifest manifest, Map<String, Path> claims) {
         try {
             return new VolumeFolders(claims).read().equals(manifest.entries());
@@ -240,11 +253,9 @@ public final class GenerationStore {
     }
 
     /**
-     * Keeps the claims' folders as they are under {@code divergence-eN}, for people to look into;
-     * never removed by the system. Nothing happens where that has been done.
-     *
-     * @return where it is
-     */
+ * Copies the volumes to {@code divergence-eN} for manual recovery, unless that directory exists. The copy is never deleted automatically.
+ * @return the divergence directory
+ */
     public Path keepDivergence(Epoch epoch, Instant now, Map<String, Path> claims) {
         Path kept = folders.divergence(epoch);
         if (Files.exists(kept)) {
@@ -256,7 +267,7 @@ public final class GenerationStore {
             folders.rename(staged.folder(), kept);
             return kept;
         } catch (IOException e) {
-            throw new ReplicationException("cannot keep what " + group + " diverged by", e);
+            throw new ReplicationException("cannot preserve the unreplicated writes of " + group, e);
         }
     }
 

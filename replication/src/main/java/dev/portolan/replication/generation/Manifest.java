@@ -19,18 +19,19 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What one generation consists of. Its bytes are its identity: {@link #digest} is over all of them,
- * and they hold the digest of every page. The form is numbered ({@link #VERSION}) and the same on
- * disk and on the wire.
- *
- * @param cutTime when writes were stopped for the cut, by the cutting member's wall clock
- * @param entries folders before what is in them
+ * The table of contents of a snapshot generation. The encoding includes the digest of every page, so {@link #digest} identifies the whole content. The same versioned encoding is used on disk and on the wire.
+ * @param cutTime the time at which writes were frozen, on the primary's wall clock
+ * @param entries the entries, with directories before their contents
  */
 public record Manifest(GroupName group, GenerationId id, Instant cutTime, List<Entry> entries) {
-    /** Of the form below. */
+    /**
+ * The version of the binary encoding.
+ */
     static final int VERSION = 1;
 
-    /** The largest manifest that is taken: that of about 256 GiB. */
+    /**
+ * The maximum size of an encoded manifest, enough for about 256 GiB of content.
+ */
     public static final int LARGEST = 256 << 20;
 
     private static final int MAGIC = 0x50_47_45_4e; // PGEN
@@ -64,14 +65,18 @@ public record Manifest(GroupName group, GenerationId id, Instant cutTime, List<E
         return entry.claim() + "/" + entry.path();
     }
 
-    /** Bytes in all files. */
+    /**
+ * Returns the total size of all files.
+ */
     public long size() {
         return entries.stream()
                 .mapToLong(entry -> entry instanceof Entry.Content file ? file.pages().size() : 0)
                 .sum();
     }
 
-    /** The form on disk and on the wire, with a digest of it at its end. */
+    /**
+ * Encodes the manifest, followed by the SHA-256 of the encoding.
+ */
     public byte[] toBytes() {
         var buffer = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(buffer)) {
@@ -88,7 +93,7 @@ public record Manifest(GroupName group, GenerationId id, Instant cutTime, List<E
             }
             out.write(sha256(buffer.toByteArray()));
         } catch (IOException e) {
-            throw new IllegalStateException("memory does not fail", e);
+            throw new IllegalStateException("unexpected I/O error on an in-memory stream", e);
         }
         return buffer.toByteArray();
     }
@@ -114,13 +119,12 @@ public record Manifest(GroupName group, GenerationId id, Instant cutTime, List<E
     }
 
     /**
-     * Reads {@link #toBytes}.
-     *
-     * @throws IOException when the bytes are cut short, damaged or of another form
-     */
+ * Decodes the output of {@link #toBytes}.
+ * @throws IOException if the bytes are truncated, corrupt or of an unsupported version
+ */
     public static Manifest parse(byte[] bytes) throws IOException {
         if (bytes.length < DIGEST || bytes.length > LARGEST) {
-            throw new IOException("a manifest has not " + bytes.length + " bytes");
+            throw new IOException("invalid manifest size: " + bytes.length + " bytes");
         }
         byte[] content = Arrays.copyOf(bytes, bytes.length - DIGEST);
         byte[] expected = Arrays.copyOfRange(bytes, content.length, bytes.length);
@@ -129,19 +133,19 @@ public record Manifest(GroupName group, GenerationId id, Instant cutTime, List<E
         }
         try (var in = new DataInputStream(new ByteArrayInputStream(content))) {
             if (in.readInt() != MAGIC) {
-                throw new IOException("this is not a manifest");
+                throw new IOException("not a manifest: wrong magic number");
             }
             int version = in.readUnsignedByte();
             if (version != VERSION) {
                 throw new IOException(
-                        "the manifest has form " + version + ", and only " + VERSION + " is known");
+                        "unsupported manifest version " + version + "; expected " + VERSION);
             }
             GroupName group = GroupName.parse(in.readUTF());
             var id = new GenerationId(new Epoch(in.readLong()), new Generation(in.readLong()));
             Instant cutTime = Instant.ofEpochMilli(in.readLong());
             int page = in.readInt();
             if (page != PageDigests.PAGE) {
-                throw new IOException("the manifest has pages of " + page + " bytes");
+                throw new IOException("unsupported page size in manifest: " + page + " bytes");
             }
             int count = in.readInt();
             List<Entry> entries = new ArrayList<>();
@@ -150,7 +154,7 @@ public record Manifest(GroupName group, GenerationId id, Instant cutTime, List<E
             }
             return new Manifest(group, id, cutTime, entries);
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new IOException("the manifest does not make sense: " + e.getMessage(), e);
+            throw new IOException("invalid manifest: " + e.getMessage(), e);
         }
     }
 
@@ -166,7 +170,7 @@ public record Manifest(GroupName group, GenerationId id, Instant cutTime, List<E
                 long size = in.readLong();
                 long width = PageDigests.pages(size) * (long) PageDigests.WIDTH;
                 if (size < 0 || width > in.available()) {
-                    throw new IOException(path + " has not " + size + " bytes");
+                    throw new IOException("invalid size of " + path + " in manifest: " + size + " bytes");
                 }
                 yield new Entry.Content(
                         claim,
@@ -178,7 +182,9 @@ public record Manifest(GroupName group, GenerationId id, Instant cutTime, List<E
         };
     }
 
-    /** SHA-256 over the form, in hexadecimal digits. */
+    /**
+ * Returns the SHA-256 of the encoding, in hexadecimal.
+ */
     public String digest() {
         byte[] bytes = toBytes();
         return HexFormat.of().formatHex(bytes, bytes.length - DIGEST, bytes.length);
@@ -188,7 +194,7 @@ public record Manifest(GroupName group, GenerationId id, Instant cutTime, List<E
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

@@ -10,15 +10,12 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The content of a file as one digest (XXH3, 128 bits) for each of its pages. Tells what has
- * changed and what has been damaged; it is no defence against somebody who makes up content, which
- * is what the agents' shared key is for. Immutable.
+ * The 128-bit XXH3 digest of each page of a file. Detects changes and accidental corruption. The hash is not cryptographic; peers are authenticated by the agents' shared key. Immutable.
  */
 public final class PageDigests {
     /** The unit of comparison and of transfer, in bytes. */
     public static final int PAGE = 16 * 1024;
 
-    /** Of one page's digest, in bytes. */
     static final int WIDTH = 16;
 
     private static final Hasher128 HASHER = Hashing.xxh3_128();
@@ -29,19 +26,21 @@ public final class PageDigests {
     private final byte[] digests;
 
     /**
-     * @param size of the file in bytes
-     * @param digests one after the other; taken over
-     */
+ * @param size the file size
+ * @param digests the concatenated digests; the array is not copied
+ */
     PageDigests(long size, byte[] digests) {
         if (size < 0 || digests.length != pages(size) * (long) WIDTH) {
             throw new IllegalArgumentException(
-                    size + " bytes have not " + digests.length / WIDTH + " pages");
+                    "a file of " + size + " bytes cannot have " + digests.length / WIDTH + " page digests");
         }
         this.size = size;
         this.digests = digests;
     }
 
-    /** How many pages that many bytes fill; the last one may be short. */
+    /**
+ * Returns the number of pages in a file of this size, including a partial last page.
+ */
     public static int pages(long size) {
         return Math.toIntExact((size + PAGE - 1) / PAGE);
     }
@@ -54,12 +53,16 @@ public final class PageDigests {
         return digests.length / WIDTH;
     }
 
-    /** How long a page is: {@link #PAGE}, but for the last. */
+    /**
+ * Returns a page's length in bytes. Only the last page can be shorter than {@link #PAGE}.
+ */
     public int length(int page) {
         return (int) Math.min(PAGE, size - (long) page * PAGE);
     }
 
-    /** Whether {@code page} has the same content here and there. */
+    /**
+ * Returns true if the page has the same length and digest in both files.
+ */
     public boolean sameAt(int page, PageDigests other) {
         return page < other.count()
                 && length(page) == other.length(page)
@@ -72,22 +75,24 @@ public final class PageDigests {
                         (page + 1) * WIDTH);
     }
 
-    /** Where a page ends in its file. */
+    /**
+ * Returns the file offset just past a page.
+ */
     public long end(int page) {
         return (long) page * PAGE + length(page);
     }
 
-    /** How many bytes the pages from {@code first} to before {@code end} have. */
+    /**
+ * Returns the total length in bytes of the pages in {@code [first, end)}.
+ */
     public int length(int first, int end) {
         return first == end ? 0 : (end - 1 - first) * PAGE + length(end - 1);
     }
 
     /**
-     * How many of the pages from {@code first} to before {@code end} are what {@code content} holds
-     * one after the other, counted up to the first that is not.
-     *
-     * @param offset where the first of them begins
-     */
+ * Checks the pages in {@code [first, end)} against their digests, and returns the number that match before the first mismatch.
+ * @param offset the position of page {@code first} in {@code content}
+ */
     public int matching(int first, int end, byte[] content, int offset) {
         for (int page = first; page < end; page++) {
             int from = offset + (page - first) * PAGE;
@@ -105,7 +110,9 @@ public final class PageDigests {
         return digests.clone();
     }
 
-    /** Writes the digest of one page's content to {@code into}, {@link #WIDTH} bytes. */
+    /**
+ * Writes the {@link #WIDTH}-byte digest of one page to the start of the target array.
+ */
     static void digest(byte[] content, int offset, int length, byte[] into) {
         HashValue128 hash = HASHER.hashBytesTo128Bits(content, offset, length);
         LONG.set(into, 0, hash.getMostSignificantBits());

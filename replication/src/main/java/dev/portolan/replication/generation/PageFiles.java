@@ -7,19 +7,22 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Reads, writes and checks runs of pages. */
+/**
+ * Reads, writes and verifies ranges of fixed-size pages in the files of a snapshot.
+ */
 public final class PageFiles {
-    /** How many pages are moved by one call: enough to make calls cheap, little enough to cache. */
+    /**
+ * Pages per I/O call: enough to amortize the call, and few enough to stay in the CPU cache.
+ */
     public static final int RUN = 16;
 
     private PageFiles() {}
 
     /**
-     * Reads the pages from {@code first} to before {@code end}, one after the other.
-     *
-     * @return how many bytes they have
-     * @throws EOFException when the file ends before they do
-     */
+ * Reads the pages in {@code [first, end)}.
+ * @return the number of bytes read
+ * @throws EOFException if the file is too short
+ */
     public static int read(FileChannel file, PageDigests pages, int first, int end, byte[] into)
             throws IOException {
         int length = pages.length(first, end);
@@ -28,13 +31,15 @@ public final class PageFiles {
         while (buffer.hasRemaining()) {
             if (file.read(buffer, position + buffer.position()) < 0) {
                 int page = first + buffer.position() / PageDigests.PAGE;
-                throw new EOFException("page " + page + " is cut short");
+                throw new EOFException("page " + page + " is truncated");
             }
         }
         return length;
     }
 
-    /** Writes pages at their place, beginning with {@code first}. */
+    /**
+ * Writes consecutive pages at the offset of page {@code first}.
+ */
     public static void write(FileChannel file, int first, ByteBuffer content) throws IOException {
         long position = (long) first * PageDigests.PAGE;
         while (content.hasRemaining()) {
@@ -43,8 +48,9 @@ public final class PageFiles {
     }
 
     /**
-     * @throws IOException naming the first page that is not what its digest says
-     */
+ * Verifies a file against its manifest entry.
+ * @throws IOException if the size or a page digest does not match
+ */
     static void verify(Path path, Entry.Content entry) throws IOException {
         PageDigests pages = entry.pages();
         byte[] run = new byte[RUN * PageDigests.PAGE];
@@ -59,7 +65,7 @@ public final class PageFiles {
                 int good = first + pages.matching(first, end, run, 0);
                 if (good < end) {
                     throw new IOException(
-                            "page " + good + " of " + entry.path() + " is not what was cut");
+                            "page " + good + " of " + entry.path() + " does not match its digest");
                 }
             }
         }

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A generation that is not complete yet; discarded unless committed. One thread. */
+/**
+ * A snapshot generation under construction in a staging directory. Closing it without a commit deletes it. Not thread-safe.
+ */
 public final class StagedGeneration implements AutoCloseable {
     private final GenerationStore store;
     private final Path folder;
@@ -29,35 +31,42 @@ public final class StagedGeneration implements AutoCloseable {
         return folder;
     }
 
-    /** Where the content of an entry goes; its folder exists. */
+    /**
+ * Returns the staging path of a file, and creates its parent directories.
+ */
     public Path file(Entry.Content entry) throws IOException {
         Path file = GenerationFolders.place(folder, entry);
         Files.createDirectories(Disk.parent(file));
         return file;
     }
 
-    /** Takes over a whole file of a complete generation, which is never changed. */
+    /**
+ * Reuses a file of a committed generation by a hard link, which is safe because such files never change.
+ */
     public void link(Entry.Content entry, Path complete) throws IOException {
         Path file = file(entry);
         Files.createLink(file, complete);
         durable.add(file);
     }
 
-    /** A good part of a file has been written: begins to make it durable meanwhile. */
+    /**
+ * Starts a background fsync of the data written to a file so far.
+ */
     public void written(Entry.Content entry) throws IOException {
         syncer.begin(file(entry));
     }
 
-    /** All of a file has been written. */
+    /**
+ * Starts the final fsync of a fully written file.
+ */
     public void finished(Entry.Content entry) throws IOException {
         written(entry);
         durable.add(file(entry));
     }
 
     /**
-     * Makes the generation durable and part of the store; older ones than the newest {@link
-     * GenerationStore#KEPT} go. Done already where the store has this very generation.
-     */
+ * Syncs the generation, publishes it in the store, and prunes all but the newest {@link GenerationStore#KEPT}. If the store has an identical generation, that one stays.
+ */
     public void commit() {
         store.commit(this);
         committed = true;

@@ -7,19 +7,18 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Makes written files durable beside whatever else goes on, {@link #LANES} at a time: a file system
- * with a journal then settles many of them by one commit of it, instead of one commit for each.
- * Handing over waits while all lanes are taken. One thread hands over and awaits.
+ * Runs up to {@link #LANES} fsync calls in the background, so that a journaling file system can cover several with one journal commit. A single thread must submit and await.
  */
 final class Syncer {
-    /** How many files are on their way at a time. */
     static final int LANES = 8;
 
     private final Semaphore lanes = new Semaphore(LANES);
     private final AtomicReference<Optional<IOException>> failure =
             new AtomicReference<>(Optional.empty());
 
-    /** Begins to make a file, or the names in a folder, durable. */
+    /**
+ * Starts an fsync of a file or directory. Blocks while the maximum number is in flight.
+ */
     void begin(Path path) {
         lanes.acquireUninterruptibly();
         Thread.ofVirtual()
@@ -36,19 +35,20 @@ final class Syncer {
     }
 
     /**
-     * Returns once everything that was handed over is durable.
-     *
-     * @throws IOException what the first of them failed with, now and ever after
-     */
+ * Waits until every submitted path is durable.
+ * @throws IOException if any fsync has ever failed, with the first failure as its cause
+ */
     void await() throws IOException {
         settle();
         Optional<IOException> first = failure.get();
         if (first.isPresent()) {
-            throw new IOException("not durable: " + first.get().getMessage(), first.get());
+            throw new IOException("fsync failed: " + first.get().getMessage(), first.get());
         }
     }
 
-    /** Returns once nothing is on its way any more. */
+    /**
+ * Waits until no fsync is in flight, ignoring failures.
+ */
     void settle() {
         lanes.acquireUninterruptibly(LANES);
         lanes.release(LANES);

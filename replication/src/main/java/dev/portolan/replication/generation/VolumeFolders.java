@@ -10,8 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The folders of a group's claims, where its pods write: read, copied into a generation, and put
- * back from one. One thread at a time, and nobody else writes meanwhile.
+ * The live directories of a group's claims, which its pods write. Scans them, copies them into a snapshot, and restores them from one. Not thread-safe; the caller must keep pods from writing meanwhile.
  */
 final class VolumeFolders {
     private final TreeMap<String, Path> byClaim;
@@ -20,7 +19,9 @@ final class VolumeFolders {
         this.byClaim = new TreeMap<>(byClaim);
     }
 
-    /** What they hold at this moment. */
+    /**
+ * Returns manifest entries for the current content.
+ */
     List<Entry> read() throws IOException {
         List<Entry> entries = new ArrayList<>();
         for (var folder : byClaim.entrySet()) {
@@ -31,10 +32,9 @@ final class VolumeFolders {
     }
 
     /**
-     * Copies them below {@code content}, each into a folder of its claim's name.
-     *
-     * @return what was copied
-     */
+ * Copies each volume to a subdirectory of {@code content} named after its claim.
+ * @return the manifest entries of the copy
+ */
     List<Entry> copyTo(Path content) throws IOException {
         List<Entry> entries = new ArrayList<>();
         for (var folder : byClaim.entrySet()) {
@@ -54,11 +54,9 @@ final class VolumeFolders {
     }
 
     /**
-     * Makes them what {@code entries} say, durably. Can be interrupted at any point and begun
-     * again.
-     *
-     * @param generation the folder of the generation that has these entries
-     */
+ * Durably replaces the volumes' content with the given entries. Safe to repeat after an interruption.
+ * @param generation the directory that holds the snapshot
+ */
     void putBack(List<Entry> entries, Path generation) throws IOException {
         for (Path folder : byClaim.values()) {
             Disk.empty(folder);
@@ -69,7 +67,7 @@ final class VolumeFolders {
         for (Path folder : byClaim.values()) {
             Disk.syncTree(folder, Set.of());
         }
-        // Last, and from the inside out: a folder may be closed to writers.
+        // Set directory modes last and children first, because a mode may forbid writing.
         for (Entry entry : entries.reversed()) {
             if (entry instanceof Entry.Folder inner) {
                 Disk.permitFolder(place(entry), inner.permissions());
@@ -92,7 +90,7 @@ final class VolumeFolders {
     private Path place(Entry entry) throws IOException {
         Path folder = byClaim.get(entry.claim());
         if (folder == null) {
-            throw new IOException("claim " + entry.claim() + " has no folder here");
+            throw new IOException("claim " + entry.claim() + " has no volume directory on this member");
         }
         return folder.resolve(entry.path());
     }

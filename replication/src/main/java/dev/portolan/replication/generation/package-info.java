@@ -1,6 +1,5 @@
 /**
- * Complete cuts of a group on disk: what is in them, how one comes to be all at once or not at all,
- * and how it is put back.
+ * On-disk storage of generations, the numbered snapshots of a volume group: manifests, page digests, atomic commit, and restore.
  */
 @NullMarked
 package dev.portolan.replication.generation;

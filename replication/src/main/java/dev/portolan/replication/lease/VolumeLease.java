@@ -17,13 +17,10 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
 /**
- * The right to write one group for a while ({@code coordination.k8s.io/v1 Lease}). Its epoch is an
- * annotation. The replication loop seals it: writes the next epoch's holder over it, so that a
- * renewal of an older epoch conflicts. The holder's agent renews it. Its times are for people;
- * nobody judges an expiry by them.
- *
- * @param duration how long the holder may write from the moment before its renewal was sent; whole
- *     seconds
+ * The time-limited permission to write one volume group, stored as a {@code coordination.k8s.io/v1 Lease} with the epoch in an annotation.
+ * 
+ * <p>The holder's agent renews it. On an epoch change the controller <em>seals</em> it: it overwrites the epoch and holder, so that the old holder's renewals conflict. {@code renewTime} is informational and never decides expiry.
+ * @param duration the validity in whole seconds, counted from just before a renewal is sent
  */
 public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Duration duration) {
     private static final String EPOCH = "portolan.dev/epoch";
@@ -34,7 +31,7 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
     public VolumeLease {
         if (duration.toSeconds() < 1) {
             throw new IllegalArgumentException(
-                    "a lease lasts at least one second, not " + duration);
+                    "the lease duration must be at least one second, not " + duration);
         }
         duration = Duration.ofSeconds(duration.toSeconds());
     }
@@ -44,8 +41,9 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
     }
 
     /**
-     * @throws DocumentException naming the field that does not fit
-     */
+ * Parses a Lease object.
+ * @throws DocumentException if it is not a valid volume lease
+ */
     public static VolumeLease read(Document document) {
         try {
             return new VolumeLease(
@@ -55,11 +53,13 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
                     Duration.ofSeconds(document.at("spec", "leaseDurationSeconds").asLong()));
         } catch (IllegalArgumentException e) {
             throw new DocumentException(
-                    "", "Lease " + document.name() + " is not one of a volume: " + e.getMessage());
+                    "", "Lease " + document.name() + " is not a valid volume lease: " + e.getMessage());
         }
     }
 
-    /** The object, renewed at {@code now} by the writer's wall clock. */
+    /**
+ * Returns a new Lease object with {@code now} as its renewal time.
+ */
     public Document document(Instant now) {
         ObjectNode lease =
                 Json.mapper()
@@ -76,7 +76,9 @@ public record VolumeLease(GroupName group, Epoch epoch, ClusterName holder, Dura
         return Document.owning(lease).edit(root -> renew(root, now));
     }
 
-    /** {@code current} with this content and a new renewal time; the rest of it is kept. */
+    /**
+ * Returns {@code current} with this lease's values and a new renewal time. Other fields are preserved.
+ */
     public Document over(Document current, Instant now) {
         return current.edit(root -> {
             root.withObject("/metadata")

@@ -1,4 +1,6 @@
-/** The Lease of a group's primary, as both ends read and write it. */
+/**
+ * The Lease of a volume group's primary, shared by the replication controller and the volume agent.
+ */
 @NullMarked
 package dev.portolan.replication.lease;
 

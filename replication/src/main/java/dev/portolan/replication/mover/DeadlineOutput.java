@@ -10,9 +10,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 
 /**
- * What goes out over a socket, with a deadline for each write: the socket itself has one for reads
- * alone, and another end that lives but has stopped reading would hold a transfer up for ever. Past
- * the deadline the socket is closed. One thread writes.
+ * A socket output stream that closes the socket if a write exceeds a timeout. Java sockets time out only on reads, so a peer that stops reading would otherwise block a transfer forever. For one writer thread.
  */
 final class DeadlineOutput extends FilterOutputStream {
     private static final Logger LOG = LoggerFactory.getLogger(DeadlineOutput.class);
@@ -21,7 +19,9 @@ final class DeadlineOutput extends FilterOutputStream {
     private final Duration timeout;
     private final Thread watch;
 
-    /** When the newest write began; counts while {@link #writing}. */
+    /**
+ * The start of the latest write. Meaningful only while {@link #writing} is true.
+ */
     private volatile long since;
 
     private volatile boolean writing;
@@ -30,7 +30,7 @@ final class DeadlineOutput extends FilterOutputStream {
     DeadlineOutput(Socket socket, Duration timeout) throws IOException {
         super(socket.getOutputStream());
         if (!timeout.isPositive()) {
-            throw new IllegalArgumentException("a connection needs a timeout, not " + timeout);
+            throw new IllegalArgumentException("the write timeout must be positive, not " + timeout);
         }
         this.socket = socket;
         this.timeout = timeout;
@@ -52,7 +52,7 @@ final class DeadlineOutput extends FilterOutputStream {
             if (expired) {
                 var late =
                         new SocketTimeoutException(
-                                "the other end has not read for " + timeout.toSeconds() + " s");
+                                "write timed out: the peer has not read for " + timeout.toSeconds() + " s");
                 late.initCause(e);
                 throw late;
             }
@@ -73,13 +73,15 @@ final class DeadlineOutput extends FilterOutputStream {
                 }
             }
         } catch (InterruptedException e) {
-            // Closed: there is nothing to watch any more.
+            // The stream was closed.
         } catch (IOException e) {
             LOG.warn("event=stalled-connection-not-closed reason=\"{}\"", e.getMessage());
         }
     }
 
-    /** Ends the watch; the socket is its owner's. */
+    /**
+ * Stops the watchdog and leaves the socket open.
+ */
     @Override
     public void close() {
         watch.interrupt();

@@ -8,19 +8,22 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The unit of the protocol: magic, version, type, length, payload and a CRC-32C over type, length
- * and payload. The module's README has the whole protocol.
+ * A frame of the snapshot transfer protocol: magic, version, type, length, payload, and a CRC-32C over the last three. The module's README specifies the protocol.
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared, lives for one hop
+@SuppressWarnings("ArrayRecordComponent") // Frames are never compared.
 record Frame(Type type, byte[] payload) {
     static final int VERSION = 1;
 
-    /** The longest payload, in bytes: a segment of pages with its header. */
+    /**
+ * Large enough for a 1 MiB page segment and its header.
+ */
     static final int LONGEST = (1 << 20) + 4096;
 
     private static final int MAGIC = 0x50_4d_56_52; // PMVR
 
-    /** Numbered as on the wire; a number is never given to something else. */
+    /**
+ * The frame types and their wire codes. A code must never be reassigned.
+ */
     enum Type {
         CHALLENGE(1),
         HELLO(2),
@@ -53,7 +56,9 @@ record Frame(Type type, byte[] payload) {
         write(out, type, payload, payload.length);
     }
 
-    /** As {@link #write(DataOutputStream)}, of the first bytes of a payload that is used again. */
+    /**
+ * Writes a frame from the first {@code length} bytes of a reusable buffer.
+ */
     static void write(DataOutputStream out, Type type, byte[] payload, int length)
             throws IOException {
         out.writeInt(MAGIC);
@@ -65,26 +70,23 @@ record Frame(Type type, byte[] payload) {
     }
 
     /**
-     * @throws IOException when what arrives is not a frame, damaged, too long or cut short
-     */
+ * Reads one frame.
+ * @throws IOException if it is malformed, corrupt, too large or truncated
+ */
     static Frame read(DataInputStream in) throws IOException {
         int magic = in.readInt();
         if (magic != MAGIC) {
-            throw new IOException("the other end does not speak this protocol");
+            throw new IOException("the peer does not speak the mover protocol: wrong magic number");
         }
         int version = in.readUnsignedByte();
         if (version != VERSION) {
             throw new IOException(
-                    "the other end speaks version "
-                            + version
-                            + ", and only "
-                            + VERSION
-                            + " is known");
+                    "unsupported mover protocol version " + version + "; expected " + VERSION);
         }
         Type type = Type.of(in.readUnsignedByte());
         int length = in.readInt();
         if (length < 0 || length > LONGEST) {
-            throw new IOException("a frame of " + length + " bytes; at most " + LONGEST);
+            throw new IOException("received a frame of " + length + " bytes; the limit is " + LONGEST);
         }
         byte[] payload = new byte[length];
         try {
@@ -93,12 +95,15 @@ record Frame(Type type, byte[] payload) {
             throw new IOException("the connection ended within a frame", e);
         }
         if (in.readInt() != checksum(type, payload, length)) {
-            throw new IOException("a damaged frame: its checksum does not match");
+            throw new IOException("corrupt frame: checksum mismatch");
         }
         return new Frame(type, payload);
     }
 
-    /** As {@link #read}, where only one type makes sense; a refusal is told in its own words. */
+    /**
+ * Reads a frame that must have the given type.
+ * @throws RefusedException with the peer's reason, if the frame is REFUSED
+ */
     static Frame expect(DataInputStream in, Type type) throws IOException {
         Frame frame = read(in);
         if (frame.type == Type.REFUSED) {

@@ -24,14 +24,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * Takes generations from other members' agents, each connection on a virtual thread of its own, at
- * most {@link #CONNECTIONS} at a time. Stores whole, checked generations only: whatever ends a
- * transfer early leaves nothing. Runs until closed.
+ * The server side of the data mover: receives snapshot generations from other members' agents until it is closed. Each connection has its own virtual thread. Only complete, verified generations are stored; an aborted transfer leaves nothing behind.
  */
 public final class GenerationReceiver implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationReceiver.class);
 
-    /** Transfers at a time; further ones wait to be accepted. */
+    /**
+ * Further connections wait in the listen backlog.
+ */
     static final int CONNECTIONS = 16;
 
     private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
@@ -56,10 +56,9 @@ public final class GenerationReceiver implements AutoCloseable {
     }
 
     /**
-     * Starts on a bound socket, which it closes in the end.
-     *
-     * @param timeout without a byte for this long, a transfer is given up
-     */
+ * Starts accepting on a bound socket, and takes ownership of it.
+ * @param timeout the idle timeout of a transfer
+ */
     public static GenerationReceiver start(
             ServerSocket listener, ReceiverRules rules, Optional<SharedKey> key, Duration timeout) {
         var receiver = new GenerationReceiver(listener, rules, key, timeout);
@@ -86,7 +85,9 @@ public final class GenerationReceiver implements AutoCloseable {
         }
     }
 
-    /** Out of file descriptors, say: to ask again at once would only keep a processor busy. */
+    /**
+ * Avoids a busy loop when accept keeps failing, for example without free file descriptors.
+ */
     private void pause() {
         try {
             Thread.sleep(AFTER_FAILURE);
@@ -164,19 +165,14 @@ public final class GenerationReceiver implements AutoCloseable {
                 || !manifest.group().equals(hello.group())
                 || !manifest.id().epoch().equals(hello.epoch())) {
             throw new RefusedException(
-                    "announced "
-                            + hello.generation()
-                            + " of "
-                            + hello.group()
-                            + " and sends "
-                            + manifest.id()
-                            + " of "
-                            + manifest.group());
+                    "the sender announced " + hello.generation() + " of " + hello.group() + " but sent " + manifest.id() + " of " + manifest.group());
         }
         return manifest;
     }
 
-    /** Needs of nothing, while it takes long to find out: the sender would give up otherwise. */
+    /**
+ * Sends empty NEED frames while local pages are compared, so that the sender does not time out.
+ */
     private static final class Alive implements Reception.Pulse {
         private final DataOutputStream out;
         private final Duration pace;

@@ -23,10 +23,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Sends one complete generation over one connection. The receiver gets the manifest, says which
- * pages it lacks, and gets those: nobody has to know what the other end held before. Begun again
- * after a failure, it costs what has changed since the receiver's last whole generation. Memory:
- * the manifest, a bit for each page, and one segment.
+ * The client side of the data mover: sends one snapshot generation over one connection.
+ * 
+ * <p>The receiver gets the manifest and requests the pages it lacks, so the sender keeps no state about it. A retry sends the difference from the receiver's last complete generation. Memory use is the manifest, one bit per page, and one segment.
  */
 public final class GenerationSender {
     private static final int CHUNK = 1 << 20;
@@ -39,17 +38,17 @@ public final class GenerationSender {
         handshake = new Handshake(key);
     }
 
-    /** What a transfer moved. */
+    /**
+ * The amount of data that a transfer sent.
+ */
     public record Sent(int pages, long bytesOnWire) {}
 
     /**
-     * Returns once the receiver holds the generation durably and has named its digest.
-     *
-     * @param socket connected, with a timeout for reads, which counts for writes as well; closed by
-     *     the caller
-     * @param epoch under which this member has the right to write
-     * @throws ReplicationException when the transfer failed or was refused
-     */
+ * Sends a generation, and returns once the receiver has stored it durably and confirmed its digest.
+ * @param socket a connected socket whose read timeout is also applied to writes; the caller closes it
+ * @param epoch the epoch in which this member is the primary
+ * @throws ReplicationException if the transfer fails or is refused
+ */
     public Sent send(Socket socket, GenerationStore store, Manifest manifest, Epoch epoch) {
         try (var out = new DeadlineOutput(socket, Duration.ofMillis(socket.getSoTimeout()))) {
             var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
@@ -61,7 +60,7 @@ public final class GenerationSender {
                     epoch);
         } catch (IOException e) {
             throw new ReplicationException(
-                    "generation " + manifest.id() + " of " + manifest.group() + " was not taken",
+                    "cannot send generation " + manifest.id() + " of " + manifest.group(),
                     e);
         }
     }
@@ -99,7 +98,7 @@ public final class GenerationSender {
         String stored = Frame.expect(in, Frame.Type.STORED).text();
         if (!stored.equals(manifest.digest())) {
             throw new IOException(
-                    "the receiver keeps " + stored + " instead of " + manifest.digest());
+                    "the receiver stored digest " + stored + "; expected " + manifest.digest());
         }
         return new Sent(pages, out.size());
     }
@@ -145,7 +144,7 @@ public final class GenerationSender {
                     || need.firstPage() < 0
                     || need.count() < 1
                     || (long) need.firstPage() + need.count() > content.pages().count()) {
-                throw new IOException("the receiver asks for pages that do not exist");
+                throw new IOException("the receiver requested pages that are not in the manifest");
             }
             needs.computeIfAbsent(need.entry(), entry -> new BitSet())
                     .set(need.firstPage(), need.firstPage() + need.count());

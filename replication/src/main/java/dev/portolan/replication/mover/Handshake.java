@@ -7,8 +7,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Both ends prove that they know the shared key, each over a number that the other one has just
- * drawn, so that nothing recorded can be played again. Without a key the proofs are empty.
+ * Mutual challenge-response authentication between volume agents. Each side proves that it knows the shared key by an HMAC over the peer's fresh nonce, which prevents replay. Without a key, the proofs are empty.
  */
 final class Handshake {
     static final int NONCE = 32;
@@ -29,7 +28,9 @@ final class Handshake {
         return nonce;
     }
 
-    /** Own nonce, proof, greeting. */
+    /**
+ * Builds the HELLO frame: the sender's nonce, its proof, and the encoded message.
+ */
     Frame hello(byte[] challenge, byte[] nonce, Hello hello) {
         byte[] greeting = hello.toBytes();
         return new Frame(
@@ -37,13 +38,16 @@ final class Handshake {
                 concat(nonce, proof(SENDER, challenge, nonce, greeting), greeting));
     }
 
-    /** What a HELLO said, and the nonce to answer. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /**
+ * An authenticated HELLO message, and the sender's nonce for the WELCOME proof.
+ */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Greeting(byte[] nonce, Hello hello) {}
 
     /**
-     * @throws RefusedException when the sender does not know the key
-     */
+ * Authenticates and decodes a HELLO frame.
+ * @throws RefusedException if the sender's proof is missing or wrong
+ */
     Greeting read(byte[] challenge, Frame frame) throws IOException {
         byte[] bytes = frame.payload();
         int head = NONCE + proofLength();
@@ -70,8 +74,9 @@ final class Handshake {
     }
 
     /**
-     * @throws IOException when the receiver does not know the key
-     */
+ * Authenticates a WELCOME frame.
+ * @throws IOException if the receiver's proof is wrong
+ */
     void check(Frame welcome, byte[] challenge, byte[] nonce) throws IOException {
         if (key.isPresent() && !key.get().verifies(welcome.payload(), RECEIVER, nonce, challenge)) {
             throw new IOException("the receiver does not know the agents' shared key");

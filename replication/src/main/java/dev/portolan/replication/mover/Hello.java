@@ -13,9 +13,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * Who wants to send what.
- *
- * @param epoch under which the sender holds the right to write
+ * The first message from the sender of a transfer, which names the sender and the snapshot generation that it offers.
+ * @param epoch the epoch in which the sender claims to be the primary
  */
 public record Hello(GroupName group, Epoch epoch, ClusterName sender, GenerationId generation) {
     byte[] toBytes() {
@@ -27,7 +26,7 @@ public record Hello(GroupName group, Epoch epoch, ClusterName sender, Generation
             out.writeLong(generation.epoch().value());
             out.writeLong(generation.number().value());
         } catch (IOException e) {
-            throw new IllegalStateException("memory does not fail", e);
+            throw new IllegalStateException("unexpected I/O error on an in-memory stream", e);
         }
         return buffer.toByteArray();
     }
@@ -40,7 +39,7 @@ public record Hello(GroupName group, Epoch epoch, ClusterName sender, Generation
                     new ClusterName(in.readUTF()),
                     new GenerationId(new Epoch(in.readLong()), new Generation(in.readLong())));
         } catch (IllegalArgumentException e) {
-            throw new IOException("a greeting that makes no sense: " + e.getMessage(), e);
+            throw new IOException("invalid HELLO frame: " + e.getMessage(), e);
         }
     }
 }

@@ -9,11 +9,12 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 
 /**
- * Reads the manifest of one transfer, and holds its share of the receiver's memory until it is
- * closed. For one thread.
+ * Reassembles the manifest of one transfer from its frames, and reserves its size in the receiver's memory budget until closed. Not thread-safe.
  */
 final class ManifestReader implements AutoCloseable {
-    /** Manifests up to this size need no share, so that a huge volume does not stop small ones. */
+    /**
+ * Manifests up to this size bypass the budget, so that a huge volume cannot block small ones.
+ */
     private static final int SMALL_BYTES = 4 << 20;
 
     private final Semaphore freeBytes;
@@ -48,7 +49,7 @@ final class ManifestReader implements AutoCloseable {
     private static int announcedBytes(byte[] payload) throws IOException {
         int total = payload.length > Integer.BYTES ? ByteBuffer.wrap(payload).getInt() : -1;
         if (total < 0 || total > Manifest.LARGEST) {
-            throw new IOException("a manifest of " + total + " bytes");
+            throw new IOException("invalid manifest size: " + total + " bytes");
         }
         return total;
     }

@@ -2,9 +2,11 @@ package dev.portolan.replication.mover;
 
 import java.nio.ByteBuffer;
 
-/** A run of pages that a receiver lacks, of the file at one place of the manifest. */
+/**
+ * A range of pages that the receiver requests in a NEED frame.
+ * @param entry the file's index in the manifest
+ */
 record Need(int entry, int firstPage, int count) {
-    /** On the wire, in bytes. */
     static final int WIDTH = 12;
 
     static Need read(ByteBuffer in) {

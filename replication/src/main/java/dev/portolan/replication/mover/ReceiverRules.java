@@ -5,26 +5,38 @@ import dev.portolan.replication.generation.StagedGeneration;
 
 import java.util.Optional;
 
-/** Who may send what to this member. Asked before anything is read, and again before the commit. */
+/**
+ * Decides which transfers a {@link GenerationReceiver} accepts. A transfer is checked before its manifest is read, and again at the commit.
+ */
 @FunctionalInterface
 public interface ReceiverRules {
     Ruling rule(Hello hello);
 
+/**
+ * The result of the admission check.
+ */
     sealed interface Ruling {}
 
     /**
-     * @param commit keeps the generation if the sender may still send it at that moment
-     */
+ * An accepted transfer.
+ * @param commit commits the generation once it has been received
+ */
     record Admitted(GenerationStore store, Commit commit) implements Ruling {}
 
+/**
+ * A rejected transfer. The reason is returned to the sender.
+ */
     record Refused(String reason) implements Ruling {}
 
-    /** The last look before a generation counts. */
+    /**
+ * The last step of a transfer. Repeats the admission check, because the epoch may have changed meanwhile.
+ */
     @FunctionalInterface
     interface Commit {
         /**
-         * @return why it was not kept; empty where it was
-         */
+ * Commits the generation if the sender is still admitted.
+ * @return the reason for a rejection, or empty on success
+ */
         Optional<String> commit(StagedGeneration staged);
     }
 }

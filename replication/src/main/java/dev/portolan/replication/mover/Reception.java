@@ -27,20 +27,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Puts one generation together: what the newest complete one has already is taken from there, the
- * rest is asked for. Every page is checked against the manifest as it comes in. One thread.
+ * Assembles an incoming snapshot generation. Reuses unchanged data from the newest local generation and requests the rest. Every received page is verified against the manifest. Not thread-safe.
  */
 final class Reception implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reception.class);
 
-    /** Of one file, in bytes: so that little is left to do at its end. */
+    /**
+ * Large files are synced as they arrive, so that the final fsync is short.
+ */
     private static final long SYNC_EVERY = 32 << 20;
 
     private final GenerationStore store;
     private final Manifest manifest;
     private final StagedGeneration staged;
 
-    /** What is still to come, by the file's place in the manifest. */
+    /**
+ * The pages still expected, by the file's index in the manifest.
+ */
     private final Map<Integer, BitSet> missing = new HashMap<>();
 
     private final byte[] run = new byte[PageFiles.RUN * PageDigests.PAGE];
@@ -58,13 +61,17 @@ final class Reception implements AutoCloseable {
         return staged;
     }
 
-    /** Told again and again while it takes long to look through what is here already. */
+    /**
+ * A callback that is invoked repeatedly during the potentially long copy of local pages.
+ */
     @FunctionalInterface
     interface Pulse {
         void beat() throws IOException;
     }
 
-    /** Takes what is here already; returns the runs of pages that are not. */
+    /**
+ * Stages the data that is available locally, and returns the page ranges to request.
+ */
     List<Need> prepare(Pulse pulse) throws IOException {
         Optional<Manifest> base = store.newest();
         Map<String, Entry.Content> held = new HashMap<>();
@@ -108,7 +115,7 @@ final class Reception implements AutoCloseable {
         Path source = store.file(base, old);
         try (FileChannel from = FileChannel.open(source, StandardOpenOption.READ)) {
             if (content.pages().equals(old.pages())) {
-                // Nothing in the store is ever changed: two generations may share a file.
+                // Stored files are immutable, so two generations can share one.
                 staged.link(content, source);
                 return new BitSet();
             }
@@ -124,16 +131,15 @@ final class Reception implements AutoCloseable {
                 return lacking;
             }
         } catch (NoSuchFileException e) {
-            LOG.warn("event=held-file-missing file={}", source);
+            LOG.warn("event=base-file-missing file={}", source);
             return create(content);
         }
     }
 
     /**
-     * Copies the pages that are the same, and indeed are what they should be.
-     *
-     * @return those that could not be had
-     */
+ * Copies the unchanged pages that still match their digests.
+ * @return the pages that must be requested
+ */
     private BitSet copySame(
             PageDigests wanted, PageDigests held, FileChannel from, FileChannel to, Pulse pulse)
             throws IOException {
@@ -174,12 +180,14 @@ final class Reception implements AutoCloseable {
         }
     }
 
-    /** Takes pages that were asked for. */
+    /**
+ * Verifies and writes a segment of requested pages.
+ */
     void take(Segment segment) throws IOException {
         BitSet lacking = missing.get(segment.entry());
         if (lacking == null
                 || !(manifest.entries().get(segment.entry()) instanceof Entry.Content content)) {
-            throw new IOException("pages that nobody asked for");
+            throw new IOException("received pages of a file that was not requested");
         }
         ByteBuffer bytes = segment.content();
         int length = bytes.remaining();
@@ -190,7 +198,7 @@ final class Reception implements AutoCloseable {
                 || lacking.nextClearBit(first) < end
                 || content.pages().length(first, end) != length) {
             throw new IOException(
-                    "page " + first + " of " + content.path() + " was not asked for like this");
+                    "the segment at page " + first + " of " + content.path() + " does not match a requested range");
         }
         int good =
                 content.pages()
@@ -198,7 +206,7 @@ final class Reception implements AutoCloseable {
                                 first, end, bytes.array(), bytes.arrayOffset() + bytes.position());
         if (good < end - first) {
             throw new IOException(
-                    "page " + (first + good) + " of " + content.path() + " is not what was cut");
+                    "page " + (first + good) + " of " + content.path() + " does not match its digest");
         }
         PageFiles.write(open(segment.entry(), content), first, bytes);
         lacking.clear(first, end);
@@ -214,7 +222,9 @@ final class Reception implements AutoCloseable {
         }
     }
 
-    /** The file of the entry, which stays open for the segments that follow. */
+    /**
+ * Returns the channel of an entry's file, which stays open for subsequent segments.
+ */
     private FileChannel open(int entry, Entry.Content content) throws IOException {
         if (file == null || fileOf != entry) {
             closeFile();
@@ -232,12 +242,12 @@ final class Reception implements AutoCloseable {
     }
 
     /**
-     * @throws IOException when pages are still to come
-     */
+ * @throws IOException if any requested page has not arrived
+ */
     void requireWhole() throws IOException {
         if (!missing.isEmpty()) {
             throw new IOException(
-                    "the sender commits while pages of " + missing.size() + " files are missing");
+                    "received COMMIT while pages of " + missing.size() + " files are missing");
         }
     }
 

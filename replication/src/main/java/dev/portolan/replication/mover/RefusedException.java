@@ -2,7 +2,9 @@ package dev.portolan.replication.mover;
 
 import java.io.IOException;
 
-/** The receiver does not take this generation from this sender; the message is its reason. */
+/**
+ * The receiver's refusal of a snapshot transfer. The message is the reason sent in the REFUSED frame.
+ */
 final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -9,17 +9,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A run of pages of one file. {@link SegmentWriter} sends it.
- *
- * @param entry the file's place in the manifest
- * @param firstPage of the run
- * @param content of its pages, one after the other, in an array from its beginning or further on
+ * The decoded payload of a PAGES frame: consecutive pages of one file, as sent by {@link SegmentWriter}.
+ * @param entry the file's index in the manifest
+ * @param content the uncompressed pages, in an array-backed buffer whose position may be nonzero
  */
 record Segment(int entry, int firstPage, ByteBuffer content) {
-    /** The most pages of one segment that are taken: 1 MiB. */
+    /**
+ * Limits a received segment to 1 MiB.
+ */
     static final int PAGES = (1 << 20) / PageDigests.PAGE;
 
-    /** Entry, first page, length and codec. */
+    /**
+ * The header has the entry index, the first page, the length and the codec.
+ */
     static final int HEADER = 13;
 
     static final byte RAW = 0;
@@ -27,7 +29,7 @@ record Segment(int entry, int firstPage, ByteBuffer content) {
 
     static Segment parse(Frame frame) throws IOException {
         if (frame.payload().length < HEADER) {
-            throw new IOException("a segment without a header");
+            throw new IOException("truncated segment header");
         }
         ByteBuffer in = frame.buffer();
         int entry = in.getInt();
@@ -35,16 +37,16 @@ record Segment(int entry, int firstPage, ByteBuffer content) {
         int length = in.getInt();
         byte codec = in.get();
         if (length < 1 || length > PAGES * PageDigests.PAGE) {
-            throw new IOException("a segment of " + length + " bytes");
+            throw new IOException("invalid segment length: " + length + " bytes");
         }
         ByteBuffer content =
                 switch (codec) {
                     case RAW -> in;
                     case ZSTD -> unpack(in, length);
-                    default -> throw new IOException("a segment packed in unknown way " + codec);
+                    default -> throw new IOException("unknown segment codec " + codec);
                 };
         if (content.remaining() != length) {
-            throw new IOException("a segment of another length than it says");
+            throw new IOException("the segment's length does not match its header");
         }
         return new Segment(entry, firstPage, content);
     }
@@ -62,10 +64,10 @@ record Segment(int entry, int firstPage, ByteBuffer content) {
                             body.arrayOffset() + body.position(),
                             body.remaining());
         } catch (ZstdException e) {
-            throw new IOException("a segment that does not unpack: " + e.getMessage(), e);
+            throw new IOException("cannot decompress segment: " + e.getMessage(), e);
         }
         if (Zstd.isError(unpacked) || unpacked != length) {
-            throw new IOException("a segment that does not unpack");
+            throw new IOException("the segment does not decompress to its declared length");
         }
         return ByteBuffer.wrap(content);
     }

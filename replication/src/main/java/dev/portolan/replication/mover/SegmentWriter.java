@@ -14,13 +14,14 @@ import java.nio.channels.FileChannel;
 import java.util.BitSet;
 
 /**
- * Sends runs of pages as {@link Segment}s, packed where that makes them smaller. Uses the same
- * memory for all of them: two runs. One thread; {@link #close} gives back what the compressor has.
+ * Writes pages as {@link Segment} frames, compressed with zstd if that saves at least 1/16. Reuses two buffers for all segments. Not thread-safe; {@link #close} frees the native compressor.
  */
 final class SegmentWriter implements AutoCloseable {
     private static final int LEVEL = 1;
 
-    /** After a segment that did not get smaller, so many of the same file are not even tried. */
+    /**
+ * The number of segments of a file that are sent raw after an incompressible one.
+ */
     private static final int UNTRIED = 7;
 
     private final DataOutputStream out;
@@ -34,10 +35,9 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /**
-     * Sends pages of one file.
-     *
-     * @param index the file's place in the manifest
-     */
+ * Sends the given pages of one file.
+ * @param index the file's index in the manifest
+ */
     void write(int index, Entry.Content entry, FileChannel file, BitSet pages) throws IOException {
         untried = 0;
         int first = pages.nextSetBit(0);
@@ -59,7 +59,9 @@ final class SegmentWriter implements AutoCloseable {
         }
     }
 
-    /** Packs into the payload; negative where it was not worth it. */
+    /**
+ * Compresses into the payload buffer. Returns the compressed size, or -1 to send the segment raw.
+ */
     private int pack(int length) {
         if (untried > 0) {
             untried--;
@@ -69,7 +71,7 @@ final class SegmentWriter implements AutoCloseable {
         try {
             return zstd.compressByteArray(payload, Segment.HEADER, worthIt, content, 0, length);
         } catch (ZstdException e) {
-            // Does not fit into less than it was.
+            // The output exceeded the limit, so the data is not worth compressing.
             untried = UNTRIED;
             return -1;
         }

@@ -7,9 +7,13 @@ import java.util.Locale;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The secret that a federation's agents have in common (HMAC-SHA-256, RFC 2104). Thread-safe. */
+/**
+ * The pre-shared key with which a federation's volume agents authenticate each other (HMAC-SHA-256, RFC 2104). Thread-safe.
+ */
 public final class SharedKey {
-    /** The shortest key that is taken, in bytes. */
+    /**
+ * The minimum key length.
+ */
     public static final int MINIMUM = 16;
 
     private static final String ALGORITHM = "HmacSHA256";
@@ -36,7 +40,7 @@ public final class SharedKey {
             }
             return mac.doFinal();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has " + ALGORITHM, e);
+            throw new IllegalStateException(ALGORITHM + " is not available", e);
         }
     }
 

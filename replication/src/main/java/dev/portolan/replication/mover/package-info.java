@@ -1,4 +1,6 @@
-/** Carries generations from one member's agent to another's over a protocol of its own. */
+/**
+ * The data mover: an incremental TCP protocol that transfers snapshot generations between volume agents. The module's README specifies the wire format.
+ */
 @NullMarked
 package dev.portolan.replication.mover;
 

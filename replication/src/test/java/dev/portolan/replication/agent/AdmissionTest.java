@@ -30,29 +30,29 @@ class AdmissionTest {
     void epochsBeforeAndAfterItsOwnAreTurnedAway() {
         Admission admission = admission(Role.Secondary, 0, 40);
         assertThat(admission.refusal(hello(4, PRIMARY, 41)))
-                .contains("epoch 4 is over: ams has seen epoch 5");
+                .contains("epoch 4 is stale: ams has seen epoch 5");
         assertThat(admission.refusal(hello(6, PRIMARY, 41)))
-                .contains("ams has not been told of epoch 6 yet");
+                .contains("ams has not seen epoch 6 yet");
     }
 
     @Test
     void nobodyButTheHolderOfTheGrantMaySend() {
         assertThat(admission(Role.Secondary, 0, 40).refusal(hello(5, new ClusterName("dub"), 41)))
-                .contains("dub does not hold the grant of epoch 5");
+                .contains("dub is not the primary of epoch 5");
     }
 
     @Test
     void whoWritesOrHasNotKeptWhatItWroteTakesNothing() {
         assertThat(admission(Role.Primary, 0, 40).refusal(hello(5, PRIMARY, 41)))
-                .contains("ams takes no generations under epoch 5");
+                .contains("ams is not a secondary in epoch 5");
         assertThat(admission(Role.Secondary, 4, 40).refusal(hello(5, PRIMARY, 41)))
-                .contains("ams has not yet kept what it wrote itself");
+                .contains("ams has not yet preserved its own unreplicated writes");
     }
 
     @Test
     void anOlderGenerationThanIsHeldIsNotTaken() {
         assertThat(admission(Role.Secondary, 0, 42).refusal(hello(5, PRIMARY, 41)))
-                .contains("ams holds e5-g42 already");
+                .contains("ams already has the newer generation e5-g42");
     }
 
     private static Admission admission(Role role, long writer, long held) {

@@ -81,7 +81,7 @@ class LedgerTest {
         assertThat(fence.denial(1_000 + 4 * second, wall.plusSeconds(3), NO_MARGIN))
                 .hasValueSatisfying(why -> assertThat(why).contains("4000 ms ago"));
         assertThat(fence.denial(1_000 + second, wall.plusSeconds(60), NO_MARGIN))
-                .as("asleep for a minute")
+                .as("suspended for a minute")
                 .isPresent();
         assertThat(fence.denial(1_000 + 3 * second, wall.plusSeconds(3), Duration.ofMillis(1_500)))
                 .as("within the margin")

@@ -19,7 +19,7 @@ class RoundsIT {
                     "orders",
                     () -> {
                         rounds.countDown();
-                        throw new IllegalStateException("an order that nobody has thought of");
+                        throw new IllegalStateException("unexpected failure");
                     });
             assertThat(rounds.await(20, TimeUnit.SECONDS)).isTrue();
         }

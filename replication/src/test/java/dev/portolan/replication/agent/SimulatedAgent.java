@@ -20,18 +20,21 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * The agent's own ledger, duties and fence over a volume that is a list of numbers. What is on disk
- * survives {@link #restart}; a member that stands still does nothing, and its late answers wait.
+ * A volume agent for the fencing simulation: the real {@link Ledger} and {@link Fence} over a volume that is a list of integers. Persistent state survives {@link #restart}. A paused agent does nothing, and handles pending responses when it resumes.
  */
 public final class SimulatedAgent {
     private static final Duration LEASE = Duration.ofSeconds(2);
     private static final long CUT_EVERY = 700;
 
-    /** What an agent sees and says. */
+    /**
+ * The simulated clock, network and control cluster, and the callbacks that record history.
+ */
     public interface World {
         long now();
 
-        /** Whether nothing is made to fail or to be late any more. */
+        /**
+ * Returns true once fault injection has ended.
+ */
         boolean isCalm();
 
         Random random();
@@ -75,7 +78,9 @@ public final class SimulatedAgent {
         fence = Fence.closed(Ledger.blank("shop/orders/data", new Namespace("shop")));
     }
 
-    /** The order as its member's API holds it; read at the next tick. */
+    /**
+ * Stores a spec in the member's API. The agent reads it at its next tick.
+ */
     public void order(VolumeGroup.Spec spec) {
         stored = Optional.of(spec);
     }
@@ -99,7 +104,9 @@ public final class SimulatedAgent {
         return paused;
     }
 
-    /** Power lost and back: the lease and what was under way are forgotten. */
+    /**
+ * Simulates a power cycle, which loses the lease and other in-memory state.
+ */
     public void restart() {
         fence = Fence.closed(fence.ledger());
         order = Optional.empty();
@@ -110,7 +117,9 @@ public final class SimulatedAgent {
         return !paused && fence.denial(nanos(), wall(), Duration.ZERO).isEmpty();
     }
 
-    /** The pod: writes whenever the gate lets it. */
+    /**
+ * Simulates the pod: appends a value if the fence permits it.
+ */
     public void write() {
         if (isOpen()) {
             int value = world.random().nextInt();
@@ -240,7 +249,9 @@ public final class SimulatedAgent {
         });
     }
 
-    /** Reads the lease, notes the time, renews: each with a delay, and any answer may be lost. */
+    /**
+ * Reads the lease, records the time, and renews. Every message is delayed and may be lost.
+ */
     private void renew() {
         boolean stuck = world.now() - renewalBegan > 1_500;
         if (!ledger().role().equals(Optional.of(Role.Primary)) || (renewing && !stuck)) {

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Grants in memory, refused as the state machine refuses them. */
+/**
+ * An in-memory {@link EpochBook} that rejects stale terms and epochs like the real state machine.
+ */
 public final class FakeEpochs implements EpochBook {
     private final Map<GroupName, Grant> grants = new HashMap<>();
     private Term highest = new Term(0);
@@ -21,7 +23,9 @@ public final class FakeEpochs implements EpochBook {
         return Optional.ofNullable(grants.get(group));
     }
 
-    /** What a backup of the control cluster has; the term is not forgotten. */
+    /**
+ * Resets a group's grant to the one in a backup. The highest term is retained.
+ */
     public synchronized void restore(GroupName group, Optional<Grant> known) {
         grants.remove(group);
         known.ifPresent(grant -> grants.put(group, grant));
@@ -37,7 +41,7 @@ public final class FakeEpochs implements EpochBook {
             Term term) {
         Optional<Grant> inForce = current(group);
         if (term.compareTo(highest) < 0) {
-            return new Refused(inForce, "term " + term.value() + " is over");
+            return new Refused(inForce, "term " + term.value() + " is stale");
         }
         if (!inForce.map(Grant::epoch).orElse(Epoch.NONE).equals(expected)) {
             return new Refused(inForce, "not at epoch " + expected);

@@ -16,7 +16,9 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** The control cluster's leases as one member reaches them, or does not. */
+/**
+ * A {@link LeaseApi} that uses a store directly, and fails while {@code reachable} is false.
+ */
 public record FakeLeases(ResourceStore store, BooleanSupplier reachable, InstantSource clock)
         implements LeaseApi {
     @Override
@@ -45,7 +47,7 @@ public record FakeLeases(ResourceStore store, BooleanSupplier reachable, Instant
 
     private void requireReachable() {
         if (!reachable.getAsBoolean()) {
-            throw new ReplicationException("the control cluster does not answer");
+            throw new ReplicationException("the control cluster is unreachable");
         }
     }
 }

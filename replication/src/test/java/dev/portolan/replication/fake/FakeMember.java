@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A member's API with its volume groups and claims; the claims are folders. */
+/**
+ * A fake member cluster with VolumeGroup objects in memory and a directory for each claim.
+ */
 public final class FakeMember implements AgentApi, ClaimFolders {
     private final Path claims;
     private final Map<String, Document> objects = new ConcurrentHashMap<>();
@@ -28,7 +30,6 @@ public final class FakeMember implements AgentApi, ClaimFolders {
         this.claims = claims;
     }
 
-    /** Whether the API answers anybody. */
     public void setUp(boolean newUp) {
         up = newUp;
     }
@@ -41,7 +42,9 @@ public final class FakeMember implements AgentApi, ClaimFolders {
         return Optional.ofNullable(objects.get(name));
     }
 
-    /** Refuses lower terms, as every member does. */
+    /**
+ * Applies a spec, or returns empty if the leader's term is stale, as real members do.
+ */
     synchronized Optional<Document> apply(Document object, Term term) {
         if (term.compareTo(highest) < 0) {
             return Optional.empty();
@@ -91,7 +94,7 @@ public final class FakeMember implements AgentApi, ClaimFolders {
 
     private void requireUp() {
         if (!up) {
-            throw new ReplicationException("the member's API does not answer");
+            throw new ReplicationException("the member's API is unreachable");
         }
     }
 }

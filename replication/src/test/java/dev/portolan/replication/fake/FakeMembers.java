@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Access to fake members. */
+/**
+ * A {@link MemberPort} over {@link FakeMember} instances. Supports only get and apply.
+ */
 public record FakeMembers(Map<ClusterName, FakeMember> members) implements MemberPort {
     @Override
     public Optional<Document> get(ClusterName member, ResourceKey key) {
@@ -26,7 +28,7 @@ public record FakeMembers(Map<ClusterName, FakeMember> members) implements Membe
             ResourceType type,
             Namespace namespace,
             Map<String, String> labels) {
-        throw new UnsupportedOperationException("not asked for");
+        throw new UnsupportedOperationException("replication does not list member objects");
     }
 
     @Override
@@ -35,18 +37,18 @@ public record FakeMembers(Map<ClusterName, FakeMember> members) implements Membe
                 .apply(object, term)
                 .orElseThrow(() ->
                         new MemberException(
-                                member, MemberException.Reason.FENCED, "a higher term was here"));
+                                member, MemberException.Reason.FENCED, "stale leader term"));
     }
 
     @Override
     public void delete(ClusterName member, ResourceKey key, Term term) {
-        throw new UnsupportedOperationException("not asked for");
+        throw new UnsupportedOperationException("replication does not delete member objects");
     }
 
     private FakeMember reach(ClusterName name) {
         FakeMember member = members.get(name);
         if (member == null || !member.isUp()) {
-            throw new MemberException(name, MemberException.Reason.UNREACHABLE, "no answer");
+            throw new MemberException(name, MemberException.Reason.UNREACHABLE, "no response");
         }
         return member;
     }

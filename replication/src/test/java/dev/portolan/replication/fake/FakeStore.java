@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A store in memory, for transactions of one write and without watches. */
+/**
+ * An in-memory store for tests. Supports one write per transaction, and no watches or history.
+ */
 public final class FakeStore implements ResourceStore {
     private final TreeMap<ResourceKey, StoredObject> objects = new TreeMap<>();
     private Revision revision = Revision.ZERO;
@@ -53,7 +55,9 @@ public final class FakeStore implements ResourceStore {
         return objects.keySet().stream().map(ResourceKey::type).distinct().toList();
     }
 
-    /** Writes whatever is there, for a test's own use. */
+    /**
+ * Creates or replaces an object unconditionally.
+ */
     public synchronized void put(ResourceKey key, Document content) {
         StoredObject before = objects.get(key);
         revision = revision.next();
@@ -63,7 +67,9 @@ public final class FakeStore implements ResourceStore {
                         key, before == null ? revision : before.created(), revision, content));
     }
 
-    /** As if it had never been. */
+    /**
+ * Removes an object without advancing the revision.
+ */
     synchronized void forget(ResourceKey key) {
         objects.remove(key);
     }

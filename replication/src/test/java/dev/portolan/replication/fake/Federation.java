@@ -45,8 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A control cluster and members in one process, with real agents, folders and sockets: one
- * StatefulSet {@code orders} with one claim, {@code data-orders-0}.
+ * A replication controller and fake member clusters in one process, with real agents, directories and sockets. Protects one StatefulSet, {@code orders}, with one claim, {@code data-orders-0}.
  */
 public final class Federation implements AutoCloseable {
     public static final Namespace SHOP = new Namespace("shop");
@@ -112,7 +111,9 @@ public final class Federation implements AutoCloseable {
                                                         .getBytes(StandardCharsets.UTF_8))))));
     }
 
-    /** What the observer of members says of one. */
+    /**
+ * Stores the MemberCluster with the given Ready condition.
+ */
     public void ready(String name, boolean ready) {
         ClusterFixture member =
                 aCluster(name)
@@ -124,7 +125,9 @@ public final class Federation implements AutoCloseable {
                 (ready ? member.readySince(now) : member.notReadySince(now)).document());
     }
 
-    /** The member and its agent are cut off from everybody, and still there. */
+    /**
+ * Makes a member unreachable and not ready. Its agent keeps running without API access.
+ */
     public void isolate(String name) {
         member(name).setUp(false);
         ready(name, false);
@@ -135,7 +138,9 @@ public final class Federation implements AutoCloseable {
         ready(name, true);
     }
 
-    /** Writes the shop's objects, and starts the leader's loop. */
+    /**
+ * Stores the workload, placement, policy and ProtectedApplication, and starts the controller.
+ */
     public void protect(String placedOn, String preferred) {
         put(
                 new ResourceKey(ResourceType.STATEFUL_SETS, SHOP, "orders"),
@@ -177,7 +182,9 @@ public final class Federation implements AutoCloseable {
         lead(1);
     }
 
-    /** A new leader takes over, knowing nothing but what is stored. */
+    /**
+ * Simulates a leader change by replacing the controller, which loses its in-memory state.
+ */
     public void lead(long term) {
         if (runtime != null) {
             runtime.close();
@@ -223,12 +230,16 @@ public final class Federation implements AutoCloseable {
                         ""));
     }
 
-    /** The right to write, as a backup of the control cluster has it now. */
+    /**
+ * Returns the grant that a backup taken now would contain.
+ */
     public Optional<Grant> backup() {
         return epochs.current(GROUP);
     }
 
-    /** All nodes of the control cluster are lost, and others begin with a backup. */
+    /**
+ * Simulates the loss of all control nodes and a restore from the given backup.
+ */
     public void restore(Optional<Grant> backup, long term) {
         runtime.close();
         epochs.restore(GROUP, backup.map(Grant::restored));

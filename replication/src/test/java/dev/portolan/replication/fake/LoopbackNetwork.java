@@ -9,7 +9,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 
-/** All agents on one loopback address, each on a port of its own. */
+/**
+ * An {@link AgentNetwork} in which every agent listens on its own loopback port.
+ */
 final class LoopbackNetwork implements AgentNetwork {
     private static final int BACKLOG = 64;
 

@@ -93,7 +93,9 @@ class GenerationStoreTest {
         void run() throws IOException;
     }
 
-    /** What the virtual machine itself says that it forced. */
+    /**
+ * Runs an action and returns the paths that it synced, according to Java Flight Recorder.
+ */
     private List<String> forced(Action action) throws IOException {
         try (var recording = new Recording()) {
             recording.enable("jdk.FileForce").withThreshold(Duration.ZERO);

@@ -76,7 +76,7 @@ class GenerationTransferIT {
 
     private ReceiverRules.Ruling rule(Hello hello) {
         if (hello.epoch().compareTo(EPOCH) < 0) {
-            return new ReceiverRules.Refused("epoch " + hello.epoch() + " is over");
+            return new ReceiverRules.Refused("epoch " + hello.epoch() + " is stale");
         }
         return new ReceiverRules.Admitted(
                 copy,
@@ -134,7 +134,7 @@ class GenerationTransferIT {
     void whatAKilledAgentHasStagedIsGoneAfterItsRestart() throws IOException {
         Files.write(volume.resolve("db"), random(MEBI, 4));
         Manifest manifest = cut(1);
-        copy.begin(manifest); // never closed: the process is gone
+        copy.begin(manifest); // Left open, to simulate a crash.
         assertThat(folders(root.resolve("copy"))).hasSize(1);
         assertThat(GenerationStore.open(GROUP, root.resolve("copy")).newest()).isEmpty();
         assertThat(folders(root.resolve("copy"))).isEmpty();
@@ -162,7 +162,7 @@ class GenerationTransferIT {
         Path target = Files.createDirectories(root.resolve("restored"));
         Files.writeString(target.resolve("precious"), "still here");
         assertThatThrownBy(() -> copy.install(copy.newest().orElseThrow(), Map.of("data", target)))
-                .hasMessageContaining("page 4 of db is not what was cut");
+                .hasMessageContaining("page 4 of db does not match its digest");
         assertThat(target.resolve("precious")).exists();
     }
 
@@ -177,7 +177,7 @@ class GenerationTransferIT {
                     .isInstanceOf(ReplicationException.class)
                     .hasRootCauseMessage("closed")
                     .cause()
-                    .hasMessageContaining("the other end has not read for 1 s");
+                    .hasMessageContaining("the peer has not read for 1 s");
         }
     }
 
@@ -217,8 +217,8 @@ class GenerationTransferIT {
         Files.writeString(volume.resolve("db"), "x");
         Manifest manifest = cut(1);
         assertThatThrownBy(() -> send(manifest, KEY, new Epoch(4)))
-                .hasMessageContaining("epoch 4 is over");
-        assertThatThrownBy(() -> send(manifest, key("somebody else's secret"), EPOCH))
+                .hasMessageContaining("epoch 4 is stale");
+        assertThatThrownBy(() -> send(manifest, key("a different shared secret"), EPOCH))
                 .hasMessageContaining("shared key does not match");
         assertThat(copy.newest()).isEmpty();
     }
@@ -300,7 +300,9 @@ class GenerationTransferIT {
         };
     }
 
-    /** Flips one bit at a place of the stream, or ends the connection there. */
+    /**
+ * A fault injector that flips one bit, or closes the connection, at a given stream offset.
+ */
     private record FlakyOutput(int flipAt, int endAt) {
         OutputStream over(Socket socket) throws IOException {
             OutputStream out = socket.getOutputStream();
@@ -320,7 +322,9 @@ class GenerationTransferIT {
         }
     }
 
-    /** Another end that lives, and does not read: writes wait until the socket is closed. */
+    /**
+ * A socket whose peer stops reading after 1 MiB: later writes block until it is closed.
+ */
     private static final class StalledSocket extends Socket {
         private final Socket plain;
         private final CountDownLatch closed = new CountDownLatch(1);

@@ -3,7 +3,9 @@ package dev.portolan.scheduler.divide;
 import java.util.Arrays;
 import java.util.BitSet;
 
-/** Replicas for the clusters of a fleet, by their position. Filled once, then only read. */
+/**
+ * The replicas that one scheduling decision assigns to each cluster, by fleet index. Filled by one thread, then only read.
+ */
 public final class Allotment {
     private final int[] shares;
     private final BitSet chosen = new BitSet();
@@ -19,42 +21,55 @@ public final class Allotment {
         return shares[cluster];
     }
 
-    /** Whether a cluster gets the object at all, be it with 0 replicas. */
+    /**
+ * Returns true if the cluster gets the object, possibly with zero replicas.
+ */
     public boolean isChosen(int cluster) {
         return chosen.get(cluster);
     }
 
-    /** Where it goes. */
+    /**
+ * Returns the indexes of the clusters that get the object.
+ */
     public int[] chosen() {
         return chosen.stream().toArray();
     }
 
-    /** Replicas that are nowhere, or only where nobody answers. */
+    /**
+ * Returns the number of replicas that are unassigned, or left on a cluster that cannot run them.
+ */
     public int unplaced() {
         return unplaced;
     }
 
-    /** Replicas that would have a place, and got none since others would not. */
+    /**
+ * Returns the number of replicas that fit but were dropped because of {@code allOrNothing}.
+ */
     public int withheld() {
         return withheld;
     }
 
-    /** Replicas that quotas keep from being placed. */
+    /**
+ * Returns the number of replicas that quotas do not admit.
+ */
     public int heldBack() {
         return heldBack;
     }
 
-    /** So many replicas more are kept from being placed by quotas. */
     public void holdBack(int replicas) {
         heldBack += replicas;
     }
 
-    /** Gives a cluster the object. */
+    /**
+ * Marks a cluster as a target, even if it gets no replicas.
+ */
     public void choose(int cluster) {
         chosen.set(cluster);
     }
 
-    /** Gives a cluster so many replicas more. */
+    /**
+ * Adds replicas to a cluster's share.
+ */
     public void add(int cluster, int replicas) {
         shares[cluster] += replicas;
         if (shares[cluster] > 0) {
@@ -62,7 +77,9 @@ public final class Allotment {
         }
     }
 
-    /** Takes everything back: some would have a place, and all or none are wanted. */
+    /**
+ * Clears all assignments, because {@code allOrNothing} forbids a partial placement.
+ */
     public void withhold() {
         withheld = placed();
         Arrays.fill(shares, 0);

@@ -2,19 +2,27 @@ package dev.portolan.scheduler.divide;
 
 import java.util.Arrays;
 
-/** Chooses clusters by rank such that together they hold enough. */
+/**
+ * Selects the best-ranked subset of clusters whose combined capacity fits a replica count.
+ */
 public final class BestSubset {
-    /** What each holds, the best ranked first. */
+    /**
+ * The replica capacity of each cluster, best-ranked first.
+ */
     private final int[] caps;
 
-    /** Positions, those that hold most first; made when it is asked for. */
+    /**
+ * Indexes in descending order of capacity; computed lazily.
+ */
     private int[] bySize = new int[0];
 
     private BestSubset(int[] caps) {
         this.caps = caps;
     }
 
-    /** The fewest clusters that hold {@code need}; all that have room where they do not. */
+    /**
+ * Returns the minimum number of clusters that fit the replicas. If they cannot fit, returns the number of clusters with any capacity.
+ */
     public static int fewest(int[] caps, int need) {
         int[] sorted = caps.clone();
         Arrays.sort(sorted);
@@ -28,12 +36,10 @@ public final class BestSubset {
     }
 
     /**
-     * The best ranked of all sets of at most {@code size} clusters that hold {@code need}, compared
-     * from the best cluster on; where no set holds that much, of those that hold most.
-     *
-     * @param caps what each cluster holds, ranked best first; those without room are never chosen
-     * @return positions in {@code caps}, rising
-     */
+ * Returns the subset of at most {@code maxSize} clusters that fits the replicas and is lexicographically best by rank. If none fits, returns the best of the subsets with the most capacity.
+ * @param caps capacities, best-ranked first; a cluster with 0 is never chosen
+ * @return indexes into {@code caps}, ascending
+ */
     public static int[] choose(int[] caps, int size, int need) {
         return new BestSubset(caps).choose(size, need);
     }
@@ -55,9 +61,8 @@ public final class BestSubset {
     }
 
     /**
-     * What {@code count} clusters behind {@code position} hold at most; no more than {@code need}
-     * is looked for.
-     */
+ * Returns the largest combined capacity of {@code count} clusters ranked after {@code position}, capped at {@code replicas}.
+ */
     private long held(int position, int count, long need) {
         long next = 0;
         for (int i = position + 1; i < caps.length && i <= position + (long) count; i++) {

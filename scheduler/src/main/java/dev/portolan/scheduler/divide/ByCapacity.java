@@ -3,9 +3,7 @@ package dev.portolan.scheduler.divide;
 import java.util.List;
 
 /**
- * In proportion to the room that is left. What is there stays, since the room changes all the time:
- * only additional replicas are shared out, and a reduction is taken from each in proportion to what
- * it has.
+ * Divides new replicas in proportion to free capacity. Existing replicas stay, because free capacity changes constantly. A scale-down removes replicas in proportion to the current shares.
  */
 public final class ByCapacity implements Division {
     @Override

@@ -3,8 +3,7 @@ package dev.portolan.scheduler.divide;
 import java.util.List;
 
 /**
- * In proportion to the policy's weights; what a slot cannot take goes to the others. A slot of
- * weight 0 gets nothing.
+ * Divides replicas in proportion to the policy's weights. Replicas beyond a slot's capacity go to the other slots. A slot of weight 0 gets none.
  */
 public final class ByWeight implements Division {
     @Override

@@ -3,20 +3,20 @@ package dev.portolan.scheduler.divide;
 import java.util.List;
 
 /**
- * Shares replicas out. Pure; never above a slot's cap, and all of them where the caps allow it.
- * Moves as little as its rule allows away from what the slots have.
+ * A way to divide replicas among clusters or groups of clusters. Implementations are pure, never exceed a slot's capacity, assign all replicas that fit, and move as few as their rule allows.
  */
 @FunctionalInterface
 public interface Division {
     /**
-     * Shares out.
-     *
-     * @param slots ranked, best first
-     * @return replicas for each slot, in the order of the slots
-     */
+ * Divides the replicas.
+ * @param slots ranked best first
+ * @return the replicas for each slot, in the same order
+ */
     int[] divide(int replicas, List<Slot> slots);
 
-    /** The most that one of so many slots gets where all have room. */
+    /**
+ * Returns the largest share that one slot gets if capacity is unlimited.
+ */
     default int most(int replicas, int slots) {
         return replicas;
     }

@@ -3,8 +3,7 @@ package dev.portolan.scheduler.divide;
 import java.util.List;
 
 /**
- * The same number everywhere, as far as the caps allow it; odd ones stay where they are, else go to
- * the best.
+ * Divides replicas equally, as far as capacity allows. The remainder goes to the slots that run the most now, then to the best-ranked.
  */
 public final class Evenly implements Division {
     @Override

@@ -4,8 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Shares out as another division does, but moves nothing for it: more replicas go to who has too
- * few, fewer are taken from who has too many, and the rest stays.
+ * Implements {@code avoidDisruption}: follows another strategy without moving running replicas. A scale-up adds to slots below their ideal share, and a scale-down removes from slots above it.
  */
 public final class Keeping implements Division {
     private final Division division;

@@ -10,19 +10,15 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Brings a division within bounds that a policy sets for its slots, one replica at a time, without
- * losing any. Each step takes logarithmic time, since a policy can ask for a step per replica.
+ * Adjusts a division to a policy's maximum skew and minimum replicas by moving one replica at a time. Each step takes logarithmic time, since a policy can force a step per replica.
  */
 public final class Levelling {
     private Levelling() {}
 
     /**
-     * Takes from the slot with most and gives to that with least and room, until no slot with room
-     * has more than {@code skew} less than another. Of equals it takes from who had least before,
-     * and gives to who had most, so that asking again changes nothing.
-     *
-     * @param skew 0 for no limit
-     */
+ * Moves replicas from the fullest slot to the emptiest one with spare capacity, until they differ by at most {@code maxSkew}. Ties favour the current placement, so that rescheduling changes nothing.
+ * @param skew 0 for no limit
+ */
     public static void level(int[] shares, List<Slot> slots, int skew) {
         if (skew == 0 || shares.length < 2) {
             return;
@@ -55,13 +51,10 @@ public final class Levelling {
     }
 
     /**
-     * Raises slots to their floors: first those that had as much before, then those that had any,
-     * and of equals the best ranked. Takes what nobody has, then from those that have most above
-     * their floors, and then from the last ones.
-     *
-     * @param floors none above its slot's cap
-     * @param left replicas that no slot has got
-     */
+ * Raises slots to their minimums. Slots that currently meet their minimum come first, then slots in use, then the rest by rank. The replicas come from the unassigned ones, then from the largest surplus, then from the slots last in that order.
+ * @param floors the minimum of each slot, at most its capacity
+ * @param left the number of replicas that no slot has yet
+ */
     public static void raise(int[] shares, List<Slot> slots, int[] floors, int left) {
         int spare = left;
         PriorityQueue<Integer> richest = aboveFloors(shares, slots, floors);
@@ -98,9 +91,8 @@ public final class Levelling {
     }
 
     /**
-     * Queues the slots above their floors: by surplus, then by gain in this division, then the
-     * last.
-     */
+ * Queues the slots above their floors: largest surplus first, then largest gain in this division, then worst rank.
+ */
     private static PriorityQueue<Integer> aboveFloors(
             int[] shares, List<Slot> slots, int[] floors) {
         var queue =

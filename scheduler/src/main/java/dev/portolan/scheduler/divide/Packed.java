@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Into as few clusters as hold them, the best of those, each filled before the next: 12 over room
- * for 10 and 8 is 10 + 2. Clusters that hold replicas and rank above every cluster without any keep
- * theirs, and are filled first. A scale-down keeps the fewest of them that already run enough.
+ * Packs replicas into the fewest and best-ranked clusters, filling each before the next: 12 replicas over capacities 10 and 8 become 10 + 2.
+ * 
+ * <p>Clusters in use that outrank every unused cluster keep their replicas and are filled first. A scale-down keeps the fewest of them that already run enough.
  */
 public final class Packed implements Division {
     @Override

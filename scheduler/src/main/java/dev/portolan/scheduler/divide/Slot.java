@@ -1,14 +1,15 @@
 package dev.portolan.scheduler.divide;
 
 /**
- * A cluster as division sees it; a division gets them ranked, best first.
- *
- * @param cap the most replicas that it may get
- * @param current how many it has so far
- * @param weight from the policy, with weighted division; else 1
+ * A cluster, or a group of clusters, as the input of a {@link Division}.
+ * @param cap the maximum number of replicas it may get
+ * @param current the number of replicas it has now
+ * @param weight the policy's weight in a weighted division; otherwise 1 per cluster
  */
 public record Slot(int cap, int current, int weight) {
-    /** What of its current replicas it may keep. */
+    /**
+ * Returns the number of current replicas that fit under the cap.
+ */
     int kept() {
         return Math.min(current, cap);
     }

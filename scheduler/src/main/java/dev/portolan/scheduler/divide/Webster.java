@@ -3,10 +3,7 @@ package dev.portolan.scheduler.divide;
 import java.util.PriorityQueue;
 
 /**
- * The method of Webster (Sainte-Laguë): one seat after the other to the party with the largest
- * weight ÷ (2 · seats + 1). Monotone: one more seat to share out takes none from anybody. Ties go
- * to who has fewer seats, then to who is preferred, then to the first.
- *
+ * Proportional apportionment by the Webster (Sainte-Laguë) method, with replicas as seats and clusters as parties. Each seat goes to the party with the largest weight ÷ (2 · seats + 1), so adding a seat never takes one from any party. Ties go to fewer seats, then the larger tie-breaker, then the lower index.
  * @see <a href="https://en.wikipedia.org/wiki/Sainte-Lagu%C3%AB_method">Sainte-Laguë method</a>
  */
 final class Webster {
@@ -16,14 +13,13 @@ final class Webster {
     private Webster() {}
 
     /**
-     * Shares out {@code extra} seats beyond those already held.
-     *
-     * @param weights a party of weight 0 gets nothing
-     * @param caps the most seats that each may have in the end
-     * @param held seats already held; not taken away
-     * @param preferred breaks ties: the larger wins
-     * @return seats of each, those already held included
-     */
+ * Distributes {@code extra} additional seats.
+ * @param weights a party of weight 0 gets none
+ * @param caps the maximum total seats of each party
+ * @param held the seats that each party already has and keeps
+ * @param preferred the larger value wins a tie
+ * @return the total seats of each party
+ */
     static int[] share(int extra, int[] weights, int[] caps, int[] held, int[] preferred) {
         int[] seats = held.clone();
         PriorityQueue<Integer> queue =

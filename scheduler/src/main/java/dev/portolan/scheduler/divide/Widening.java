@@ -4,16 +4,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Spreads replicas over more clusters where a division has used too few: one at a time, from who
- * has most.
+ * Adjusts a division to satisfy the {@code minGroups} of spread rules.
  */
 public final class Widening {
     private Widening() {}
 
     /**
-     * Changes {@code shares} so that at least {@code clusters} of them are used, as far as room and
-     * replicas allow.
-     */
+ * Moves single replicas from the fullest slot to unused ones until {@code minSlots} are in use, as far as capacity and replicas allow.
+ */
     public static void widen(int[] shares, List<Slot> slots, int clusters) {
         int used = 0;
         for (int share : shares) {

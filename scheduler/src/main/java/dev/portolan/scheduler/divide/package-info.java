@@ -1,6 +1,5 @@
 /**
- * How many replicas go to which of the clusters that are allowed, ranked best first: plain
- * arithmetic on integers.
+ * Strategies that divide a replica count among ranked clusters, using only integer arithmetic.
  */
 @NullMarked
 package dev.portolan.scheduler.divide;

@@ -26,11 +26,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Makes the plan of a decision, and puts it in words: the whole at once, since everybody reads
- * that, what it says of a cluster when somebody reads it. Immutable.
+ * Builds the {@link Plan} of a scheduling decision, including its explanations. The summary is formatted immediately; per-cluster verdicts are formatted only when read. Immutable.
  */
 public final class Explainer {
-    /** Of the clusters that were chosen, as many are told of in short. */
+    /**
+ * The maximum number of chosen clusters in the short list of verdicts.
+ */
     private static final int CHOSEN = 10;
 
     private static final int RUNNERS_UP = 3;
@@ -48,8 +49,8 @@ public final class Explainer {
     }
 
     /**
-     * @param broken as {@link Plan#broken}
-     */
+ * @param broken see {@link Plan#broken}
+ */
     public Plan plan(long broken) {
         List<ClusterReplicas> clusters = new ArrayList<>();
         for (int c : allotment.chosen()) {
@@ -71,7 +72,9 @@ public final class Explainer {
                 summary(clusters, refusals));
     }
 
-    /** As {@link Plan#foremost}, found out when it is read. */
+    /**
+ * Computes {@link Plan#foremost} on first access.
+ */
     private final class Foremost extends AbstractList<Verdict> {
         private final List<Verdict> all;
         private @Nullable List<Verdict> found;
@@ -100,7 +103,9 @@ public final class Explainer {
         }
     }
 
-    /** The clusters with the most replicas, and the best of those that were not needed. */
+    /**
+ * Returns the chosen clusters with the most replicas, followed by the best unused candidates.
+ */
     private List<Integer> foremost() {
         List<Integer> chosen = new ArrayList<>();
         List<Integer> runnersUp = new ArrayList<>();
@@ -115,7 +120,9 @@ public final class Explainer {
         return chosen;
     }
 
-    /** Puts a cluster into its place among the best, by replicas and then by score. */
+    /**
+ * Inserts a cluster into a bounded list that is sorted by replicas, then by score.
+ */
     private void keepBest(List<Integer> best, int cluster, int most) {
         int place = best.size();
         while (place > 0 && isBefore(cluster, best.get(place - 1))) {
@@ -135,7 +142,9 @@ public final class Explainer {
         return share != others ? share > others : standings.total(cluster) > standings.total(other);
     }
 
-    /** One for each cluster, made when it is read: of a thousand, people look at a few. */
+    /**
+ * One verdict per cluster, created on access, because few verdicts of a large fleet are ever read.
+ */
     private final class Verdicts extends AbstractList<Verdict> {
         private final double lastChosen =
                 Arrays.stream(allotment.chosen()).mapToDouble(standings::total).min().orElse(0);
@@ -174,13 +183,17 @@ public final class Explainer {
                 isChosen ? whyChosen(cluster) : whyNot(cluster, lastChosen));
     }
 
-    /** Whether it was of interest how many fit: not where something else keeps them out. */
+    /**
+ * Returns false for an unused cluster that was rejected for a reason other than capacity.
+ */
     private boolean isCounted(int cluster) {
         Filter refusedBy = standings.rulings().by(cluster);
         return refusedBy == null || scene.isAt(cluster) || refusedBy instanceof CapacityFilter;
     }
 
-    /** As {@link Plan#cramped}. */
+    /**
+ * Computes {@link Plan#cramped}.
+ */
     private boolean isCramped() {
         boolean isDuplicated =
                 scene.request().policy().spec().replicas().mode() == ReplicaRule.Mode.Duplicate;
@@ -200,22 +213,12 @@ public final class Explainer {
         return switch (standings.rulings().of(cluster)) {
             case ADMITS ->
                     replicas == 0
-                            ? "carried here" + scored(cluster)
+                            ? "propagated here" + scored(cluster)
                             : "gets " + share + " of " + replicas + room(cluster) + scored(cluster);
             case STAYS ->
-                    "keeps "
-                            + share
-                            + " of its "
-                            + (scene.current(cluster) + scene.refused(cluster))
-                            + " and takes nothing new: "
-                            + refusal(cluster);
+                    "keeps " + share + " of its " + (scene.current(cluster) + scene.refused(cluster)) + " and takes no new replicas: " + refusal(cluster);
             case LEAVES, BARRED ->
-                    "keeps "
-                            + share
-                            + " of its "
-                            + scene.current(cluster)
-                            + ", which found no other place, although "
-                            + refusal(cluster);
+                    "keeps " + share + " of its " + scene.current(cluster) + ", which fit nowhere else, although " + refusal(cluster);
         };
     }
 
@@ -239,7 +242,9 @@ public final class Explainer {
                         lastChosen);
     }
 
-    /** The quota, and how many replicas it admits of those that would have been placed. */
+    /**
+ * Describes the limiting quota and how many of the desired replicas it admits.
+ */
     private String heldBack() {
         int wanted = allotment.placed() + allotment.withheld() + allotment.heldBack();
         return scene.allowance().refusal(Math.max(replicas, wanted));
@@ -254,10 +259,10 @@ public final class Explainer {
             return "in none of the clusterGroups of " + policy.display();
         }
         if (allotment.withheld() > 0) {
-            return "all " + replicas + " replicas or none are wanted";
+            return "all " + replicas + " replicas are required (allOrNothing)";
         }
         return allotment.unplaced() > 0
-                ? policy.display() + " limits how many places are used, and others hold more"
+                ? policy.display() + " limits the number of clusters or groups, and others have more capacity"
                 : "not needed";
     }
 
@@ -291,8 +296,8 @@ public final class Explainer {
     private String summary(List<ClusterReplicas> clusters, SortedMap<String, Integer> refusals) {
         StringBuilder words = new StringBuilder();
         if (allotment.withheld() > 0) {
-            words.append("all ").append(replicas).append(" replicas or none are wanted, and ");
-            words.append(allotment.withheld()).append(" have a place");
+            words.append("all ").append(replicas).append(" replicas are required (allOrNothing), but only ");
+            words.append(allotment.withheld()).append(" can be placed");
         } else if (clusters.isEmpty()) {
             words.append(scene.size() == 0 ? "there are no clusters" : whyNowhere());
         } else {
@@ -306,7 +311,7 @@ public final class Explainer {
                 separator = ", ";
             }
             if (allotment.unplaced() > 0) {
-                words.append("; ").append(allotment.unplaced()).append(" found no place");
+                words.append("; ").append(allotment.unplaced()).append(" unplaced");
             }
         }
         if (allotment.heldBack() > 0) {
@@ -335,7 +340,9 @@ public final class Explainer {
         return "fits nowhere";
     }
 
-    /** How many clusters each filter keeps the workload from, by the filter's name. */
+    /**
+ * Counts the rejected clusters by filter name, except clusters that keep the workload anyway.
+ */
     private SortedMap<String, Integer> refusals() {
         TreeMap<String, Integer> refusals = new TreeMap<>();
         standings.rulings().countInto(refusals);
@@ -352,7 +359,7 @@ public final class Explainer {
     private String how() {
         ReplicaRule rule = scene.request().policy().spec().replicas();
         if (replicas == 0) {
-            return "carried to";
+            return "propagated to";
         }
         return rule.mode() == ReplicaRule.Mode.Duplicate
                 ? replicas + " replicas on each"
@@ -366,7 +373,9 @@ public final class Explainer {
                         };
     }
 
-    /** To a tenth, so that jitter of measurements does not make a new explanation. */
+    /**
+ * Rounds to one decimal, so that measurement jitter does not change the explanation.
+ */
     private static double round(double value) {
         return Math.round(value * 10) / 10.0;
     }

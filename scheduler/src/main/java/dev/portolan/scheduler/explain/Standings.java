@@ -10,12 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How the clusters came out of filters and scores. Clusters are known by their position. Immutable.
+ * The filter results and scores of all clusters for one scheduling decision. Clusters are identified by fleet index. Immutable.
  */
 public final class Standings {
     private static final int POSITION_BITS = 20;
 
-    /** Scores that differ by less than 10^-8 are equal: then the name decides. */
+    /**
+ * Scores are rounded to 10^-8 for ranking. The cluster name breaks ties.
+ */
     private static final double STEPS = 1e8;
 
     private static final double BEST = 100;
@@ -25,7 +27,9 @@ public final class Standings {
     private final List<Score> scores;
     private final double[] weights;
 
-    /** Those that the filters leave, rising; the scores' values are in their order. */
+    /**
+ * The clusters that passed the filters, ascending. The score arrays use the same order.
+ */
     private final int[] candidates;
 
     private final double[][] values;
@@ -74,13 +78,17 @@ public final class Standings {
         return rulings;
     }
 
-    /** Whether a cluster may have the workload after this decision without need. */
+    /**
+ * Returns true if the cluster may take the workload, or already has it and may keep it.
+ */
     public boolean isCandidate(int cluster) {
         Ruling ruling = rulings.of(cluster);
         return ruling == Ruling.ADMITS || (ruling == Ruling.STAYS && scene.isAt(cluster));
     }
 
-    /** The most replicas that a cluster may get: what is there counts as fitting. */
+    /**
+ * Returns the maximum replicas for a cluster. A candidate's current replicas always count as fitting.
+ */
     public int cap(int cluster) {
         return switch (rulings.of(cluster)) {
             case ADMITS ->
@@ -92,7 +100,9 @@ public final class Standings {
         };
     }
 
-    /** The candidates, the best first; of equals the first by name. */
+    /**
+ * Returns the candidates by descending score, then by name.
+ */
     public int[] ranked() {
         long[] keys = new long[candidates.length];
         for (int i = 0; i < keys.length; i++) {
@@ -107,13 +117,17 @@ public final class Standings {
         return ranked;
     }
 
-    /** The weighted mean of a cluster's scores, 0 to 100; 0 where it is no candidate. */
+    /**
+ * Returns the weighted mean of a cluster's scores, from 0 to 100, or 0 if it is not a candidate.
+ */
     public double total(int cluster) {
         int at = Arrays.binarySearch(candidates, cluster);
         return at < 0 ? 0 : totals[at];
     }
 
-    /** Told of each score that counts for a candidate. */
+    /**
+ * Receives each of a candidate's scores that has a positive weight.
+ */
     interface Teller {
         void tell(Score score, double weight, double value);
     }

@@ -1,5 +1,5 @@
 /**
- * Puts a decision in words: a sentence and the numbers for every cluster, and one for the whole.
+ * Ranks clusters by their filter results and scores, and turns a decision into a plan with human-readable reasons.
  */
 @NullMarked
 package dev.portolan.scheduler.explain;

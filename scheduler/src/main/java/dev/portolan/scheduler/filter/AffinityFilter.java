@@ -8,8 +8,7 @@ import dev.portolan.scheduler.fleet.Scene;
 import java.util.BitSet;
 
 /**
- * The policy's {@code clusterAffinity}: names, exclusions, labels, and the fields provider, region
- * and zone.
+ * Enforces the policy's {@code clusterAffinity}: names, exclusions, labels, provider, region and zone.
  */
 public final class AffinityFilter implements Filter {
     @Override
@@ -38,25 +37,9 @@ public final class AffinityFilter implements Filter {
             return policy + " excludes " + member.name();
         }
         if (!affinity.labelSelector().map(s -> s.matches(member.labels())).orElse(true)) {
-            return policy
-                    + " wants labels "
-                    + affinity.labelSelector().map(LabelSelector::display).orElse("")
-                    + ", "
-                    + member.name()
-                    + " has "
-                    + member.labels();
+            return policy + " requires labels " + affinity.labelSelector().map(LabelSelector::display).orElse("") + ", " + member.name() + " has " + member.labels();
         }
-        return policy
-                + " wants "
-                + affinity.fieldSelector().map(LabelSelector::display).orElse("")
-                + ", "
-                + member.name()
-                + " is in provider \""
-                + member.spec().provider()
-                + "\", region \""
-                + member.spec().region()
-                + "\", zones "
-                + member.spec().zones();
+        return policy + " requires " + affinity.fieldSelector().map(LabelSelector::display).orElse("") + ", " + member.name() + " is in provider \"" + member.spec().provider() + "\", region \"" + member.spec().region() + "\", zones " + member.spec().zones();
     }
 
     private static ClusterAffinity affinity(Scene scene) {

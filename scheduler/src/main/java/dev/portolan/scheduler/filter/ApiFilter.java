@@ -5,7 +5,9 @@ import dev.portolan.scheduler.fleet.Scene;
 
 import java.util.List;
 
-/** The member serves every kind that the workload needs. */
+/**
+ * Rejects clusters whose API server does not serve every kind that the workload needs.
+ */
 public final class ApiFilter implements Filter {
     @Override
     public String name() {

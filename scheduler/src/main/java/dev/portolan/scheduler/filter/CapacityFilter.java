@@ -3,8 +3,7 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.scheduler.fleet.Scene;
 
 /**
- * Admits clusters with room for the minimum share. Assigned replicas stay, since they hold their
- * room.
+ * Rejects new replicas on clusters that cannot fit the minimum share. Assigned replicas stay, since their capacity is already reserved.
  */
 public final class CapacityFilter implements Filter {
     @Override
@@ -27,7 +26,7 @@ public final class CapacityFilter implements Filter {
         int fits = scene.room().fits(cluster);
         return fits == 0
                 ? scene.room().shortage(cluster)
-                : "%s has room for %d of the %d pods that the Job runs in parallel"
+                : "%s has capacity for %d of the %d pods that the Job runs in parallel"
                         .formatted(scene.member(cluster).name(), fits, scene.minimumShare());
     }
 }

@@ -3,26 +3,27 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.scheduler.fleet.Scene;
 
 /**
- * A hard condition. Pure; asked once in every decision, in the order of the profile, about all
- * clusters.
+ * A hard scheduling constraint, like a kube-scheduler filter plugin. Each filter runs once per decision over all clusters, in the profile's order. Implementations are pure.
  */
 public interface Filter {
-    /** One word for {@code Verdict.refusedBy}. */
+    /**
+ * Returns the short name under which rejections are reported.
+ */
     String name();
 
-    /** Rules on every cluster that it does not admit. */
+    /**
+ * Records a result for every cluster that the filter rejects.
+ */
     void rule(Scene scene, Rulings rulings);
 
     /**
-     * Why, for the author of the manifest, with the cluster's numbers; asked only where it does not
-     * admit.
-     */
+ * Explains a rejection to the manifest's author, with the cluster's numbers. Called only for rejected clusters.
+ */
     String refusal(Scene scene, int cluster);
 
     /**
-     * What the workload waits for, whatever the clusters have to offer; empty where it waits for
-     * nothing. Asked only where it fits nowhere.
-     */
+ * Returns a reason for waiting that is independent of any one cluster, or the empty string. Called only if the workload fits nowhere.
+ */
     default String awaits(Scene scene) {
         return "";
     }

@@ -7,7 +7,9 @@ import dev.portolan.scheduler.fleet.Scene;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The policy's longest round trip to the clients. What was not measured refuses nobody. */
+/**
+ * Rejects clusters whose mean round-trip time to the clients exceeds the policy's maximum. Clusters with incomplete measurements pass.
+ */
 public final class LatencyFilter implements Filter {
     @Override
     public String name() {
@@ -34,7 +36,7 @@ public final class LatencyFilter implements Filter {
         Optional<Double> maximum = scene.request().policy().spec().latency().maximumMillis();
         return String.format(
                 Locale.ROOT,
-                "%s is %.1f ms from the clients, share by share; %s allows %.1f ms",
+                "%s is %.1f ms from the clients (weighted mean); %s allows %.1f ms",
                 scene.member(cluster).name(),
                 distances(scene).millis(cluster),
                 scene.request().policy().display(),

@@ -6,8 +6,7 @@ import dev.portolan.scheduler.fleet.Scene;
 import java.util.Optional;
 
 /**
- * Clusters that were given replicas and do not run them: whatever the reports say of their room, no
- * more go there, and those that wait are placed anew.
+ * Rejects new replicas on clusters where the workload's pods have been pending or refused for too long, regardless of reported capacity. {@link Scene} releases the stuck replicas for rescheduling.
  */
 public final class PendingFilter implements Filter {
     @Override

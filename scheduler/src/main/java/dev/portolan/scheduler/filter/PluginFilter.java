@@ -5,7 +5,9 @@ import dev.portolan.scheduler.fleet.Scene;
 
 import java.util.stream.Collectors;
 
-/** Clusters that a plug-in refuses: nothing new is placed there, what runs stays. */
+/**
+ * Rejects new replicas on clusters that an external scheduler plugin has refused. Running replicas stay.
+ */
 public final class PluginFilter implements Filter {
     @Override
     public String name() {

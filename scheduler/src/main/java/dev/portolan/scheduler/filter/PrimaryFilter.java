@@ -6,9 +6,7 @@ import dev.portolan.scheduler.fleet.Scene;
 import java.util.Optional;
 
 /**
- * A workload whose volumes are protected runs where the primary is and nowhere else, even where
- * that is out of order: a second writer would be worse than none. While there is no primary, what
- * runs stays and nothing moves.
+ * Restricts a workload with protected volumes to the cluster that has their primary copy, even if that cluster is down: two writers are worse than none. While there is no primary, replicas stay where they are.
  */
 public final class PrimaryFilter implements Filter {
     @Override
@@ -42,12 +40,9 @@ public final class PrimaryFilter implements Filter {
     public String refusal(Scene scene, int cluster) {
         return primary(scene)
                 .map(place ->
-                        "its protected volumes have their primary on "
-                                + place.cluster()
-                                + ", and only there may they be written")
+                        "its protected volumes are writable only at their primary on " + place.cluster())
                 .orElse(
-                        "its protected volumes have no primary at this moment; nothing moves until"
-                                + " they have");
+                        "its protected volumes have no primary; the workload cannot move until one is promoted");
     }
 
     private static Optional<VolumePlace> primary(Scene scene) {

@@ -3,7 +3,9 @@ package dev.portolan.scheduler.filter;
 import dev.portolan.scheduler.fleet.Allowance;
 import dev.portolan.scheduler.fleet.Scene;
 
-/** The quotas of the namespace admit the minimum share. Assigned replicas stay. */
+/**
+ * Rejects new replicas on clusters where the namespace's quotas do not admit the minimum share. Assigned replicas stay.
+ */
 public final class QuotaFilter implements Filter {
     @Override
     public String name() {

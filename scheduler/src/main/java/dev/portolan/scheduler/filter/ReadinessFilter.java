@@ -8,8 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A cluster that is not ready takes nothing new. What is there stays until the toleration of {@code
- * portolan.dev/unreachable} has run out, counted from {@link MemberCluster#lostSince}.
+ * Rejects new replicas on clusters that are not ready. Existing replicas stay until the toleration of {@code portolan.dev/unreachable} expires, counted from {@link MemberCluster#lostSince}.
  */
 public final class ReadinessFilter implements Filter {
     @Override
@@ -45,12 +44,12 @@ public final class ReadinessFilter implements Filter {
         return leavesAt(scene, cluster)
                 .map(instant ->
                         scene.now().isBefore(instant)
-                                ? away + "; what is there stays until " + instant
+                                ? away + "; existing replicas stay until " + instant
                                 : away
                                         + ", longer than the "
                                         + limit(scene).orElse(Duration.ZERO).toSeconds()
                                         + " s that are tolerated")
-                .orElse(away + "; what is there stays");
+                .orElse(away + "; existing replicas stay");
     }
 
     private static Optional<Instant> leavesAt(Scene scene, int cluster) {

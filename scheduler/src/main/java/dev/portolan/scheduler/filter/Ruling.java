@@ -1,21 +1,33 @@
 package dev.portolan.scheduler.filter;
 
-/** What a filter says of a cluster; ordered from the mildest to the strictest. */
+/**
+ * The outcome of a filter for one cluster, ordered from least to most strict.
+ */
 public enum Ruling {
-    /** Takes new replicas. */
+    /**
+ * The cluster may take new replicas.
+ */
     ADMITS,
-    /** Takes nothing new; what is there stays. */
+    /**
+ * Existing replicas stay, but none are added, as with a NoSchedule taint.
+ */
     STAYS,
-    /** Takes nothing new; what is there leaves as soon as it fits somewhere else. */
+    /**
+ * No replicas are added, and existing ones move as soon as they fit elsewhere.
+ */
     LEAVES,
-    /** Nothing may run there, even where nothing else fits. */
+    /**
+ * No replica may run on the cluster, even if it fits nowhere else.
+ */
     BARRED;
 
     public boolean isStricterThan(Ruling other) {
         return compareTo(other) > 0;
     }
 
-    /** Whether what is there may stay there without need. */
+    /**
+ * Returns true if existing replicas do not have to move.
+ */
     public boolean keeps() {
         return this == ADMITS || this == STAYS;
     }

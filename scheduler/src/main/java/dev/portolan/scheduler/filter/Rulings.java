@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the filters say of each cluster. The strictest ruling counts, and of equals the first; where
- * nothing is there yet, the first that does not admit. Mutable, for one decision and thread.
+ * The combined filter results of all clusters in one decision. On a cluster that has the workload, the strictest result wins, and the earlier filter on a tie. On other clusters, the first rejection wins. Not thread-safe.
  */
 public final class Rulings {
     private static final byte NOBODY = -1;
@@ -30,7 +29,9 @@ public final class Rulings {
         Arrays.fill(by, NOBODY);
     }
 
-    /** Asks the filters, at most 127, in their order. */
+    /**
+ * Runs the filters in order. Supports at most 127.
+ */
     public static Rulings of(Scene scene, List<Filter> filters) {
         Rulings rulings = new Rulings(scene, filters);
         for (Filter filter : filters) {
@@ -40,12 +41,16 @@ public final class Rulings {
         return rulings;
     }
 
-    /** Whether a ruling on a cluster could still matter: saves those that cost something. */
+    /**
+ * Returns true if a cluster's result can still change. Expensive filters use this to skip clusters.
+ */
     public boolean isOpen(int cluster) {
         return by[cluster] == NOBODY || scene.isAt(cluster);
     }
 
-    /** For the filter that is asked. */
+    /**
+ * Records a rejection by the filter that is currently running.
+ */
     public void rule(int cluster, Ruling ruling) {
         if (ruling.isStricterThan(strictest[cluster]) && isOpen(cluster)) {
             strictest[cluster] = ruling;
@@ -57,12 +62,16 @@ public final class Rulings {
         return strictest[cluster];
     }
 
-    /** The filter whose ruling this is; null where all admit. */
+    /**
+ * Returns the filter that determined a cluster's result, or null if all filters allow it.
+ */
     public @Nullable Filter by(int cluster) {
         return by[cluster] == NOBODY ? null : filters.get(by[cluster]);
     }
 
-    /** Adds to {@code refusals} how many clusters each filter refuses, by its name. */
+    /**
+ * Adds the number of rejected clusters to the map, by filter name.
+ */
     public void countInto(Map<String, Integer> refusals) {
         int[] counts = new int[filters.size()];
         for (byte filter : by) {

@@ -8,9 +8,9 @@ import dev.portolan.scheduler.fleet.Scene;
 import java.util.Optional;
 
 /**
- * Every volume's class is to be had: the federation's name by way of the member's class map, or of
- * the same name there; no name means the member's default class. Room is checked for one replica's
- * claim. Volumes that are there already stay.
+ * Rejects new replicas on clusters that lack a volume's storage class, or the free space for one replica's claim. Existing replicas stay.
+ * 
+ * <p>The member's storage class map translates the class name; an unmapped name is used as is, and an empty name means the member's default class.
  */
 public final class StorageClassFilter implements Filter {
     @Override

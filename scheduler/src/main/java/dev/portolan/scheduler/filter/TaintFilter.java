@@ -7,9 +7,7 @@ import dev.portolan.scheduler.fleet.Scene;
 import java.util.Optional;
 
 /**
- * Taints of the cluster against tolerations of the policy. A taint that an operator sets bears no
- * time, so that a toleration with seconds counts as one without. The taint of a cluster that does
- * not answer is {@link ReadinessFilter}'s.
+ * Rejects clusters with taints that the policy does not tolerate. Taints set by an operator have no timestamp, so a toleration's time limit is ignored. {@link ReadinessFilter} handles the unreachable taint.
  */
 public final class TaintFilter implements Filter {
     @Override
@@ -40,7 +38,9 @@ public final class TaintFilter implements Filter {
                 .orElse("");
     }
 
-    /** The strictest taint that is not tolerated; of equals the first. */
+    /**
+ * Returns the strictest untolerated taint, or the first of equally strict ones.
+ */
     private static Optional<Taint> worst(Scene scene, int cluster) {
         PlacementPolicy.Spec policy = scene.request().policy().spec();
         Optional<Taint> worst = Optional.empty();

@@ -11,13 +11,9 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * The required terms of the policy's {@code workloadAffinity}: only where a workload that is meant
- * has replicas. While none has any, a workload that its own term means is the first and may go
- * anywhere, another waits, and what runs stays.
- *
- * <p>Where the others are to leave for the same reason as this workload, nobody waits for anybody:
- * such a place does not count, and the first to leave finds a new one. For that it is asked after
- * the filters that speak of clusters alone. Nobody is sent after those who must follow him.
+ * Enforces the required terms of {@code workloadAffinity}: a workload runs only in failure domains where a matching workload has replicas. If there are none, a workload that matches its own term may go anywhere; any other waits, and keeps its running replicas.
+ * 
+ * <p>Domains that the matching workloads must also leave are ignored, so that they do not wait for each other. This filter therefore runs after the cluster affinity, taint and readiness filters. A workload is never evicted to follow workloads that must themselves follow it.
  */
 public final class WorkloadAffinityFilter implements Filter {
     @Override
@@ -42,9 +38,9 @@ public final class WorkloadAffinityFilter implements Filter {
     }
 
     /**
-     * @param open where this workload, and others of its policy, may stay
-     * @param openToOthers where those of other policies may
-     */
+ * @param open the clusters where workloads of this policy may stay
+ * @param openToOthers the clusters where workloads of other policies may stay
+ */
     private static void rule(
             WorkloadTerm term, Scene scene, BitSet open, BitSet openToOthers, Rulings rulings) {
         Whereabouts others = Whereabouts.of(scene, term);
@@ -114,10 +110,12 @@ public final class WorkloadAffinityFilter implements Filter {
     }
 
     private static String waitsFor(WorkloadTerm term) {
-        return "waits for a workload with " + term.display() + ", of which none runs anywhere";
+        return "waits for a workload with " + term.display() + ", but none is running";
     }
 
-    /** Whether the workload in question is one of those that a term is about. */
+    /**
+ * Returns true if the term matches the workload being scheduled.
+ */
     private static boolean means(WorkloadTerm term, Scene scene) {
         Workload workload = scene.request().workload();
         return term.matches(

@@ -11,9 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Required anti-affinity, both ways: not where a workload runs that the policy's {@code
- * workloadAntiAffinity} means, nor where one runs whose own means this workload. Where two are
- * together all the same, the one whose policy says so leaves.
+ * Enforces required {@code workloadAntiAffinity} in both directions: this workload's terms against others, and their terms against it. If two conflicting workloads already share a failure domain, the one whose policy has the term is evicted.
  */
 public final class WorkloadAntiAffinityFilter implements Filter {
     @Override
@@ -47,10 +45,7 @@ public final class WorkloadAntiAffinityFilter implements Filter {
                         .flatMap(others -> others.near(cluster).stream())
                         .findFirst()
                         .map(where ->
-                                where
-                                        + ", which "
-                                        + scene.request().policy().display()
-                                        + " keeps it away from");
+                                where + ", which violates the anti-affinity of " + scene.request().policy().display());
         return avoided.or(() ->
                         repelling(scene)
                                 .flatMap(others ->
@@ -63,10 +58,12 @@ public final class WorkloadAntiAffinityFilter implements Filter {
     }
 
     private static String keeps(Whereabouts others) {
-        return ", and " + others.neighbours().getFirst().policy() + " keeps this workload away";
+        return ", and the anti-affinity of " + others.neighbours().getFirst().policy() + " excludes this workload";
     }
 
-    /** Those that the policy wants to be away from, term by term. */
+    /**
+ * Returns the locations of the matching workloads for each of this policy's terms.
+ */
     private static Stream<Whereabouts> avoided(Scene scene) {
         List<WorkloadTerm> terms =
                 scene.request().policy().spec().workloadAntiAffinity().required();
@@ -75,7 +72,9 @@ public final class WorkloadAntiAffinityFilter implements Filter {
                 : terms.stream().map(term -> Whereabouts.of(scene, term));
     }
 
-    /** Those that keep this workload away, one by one. */
+    /**
+ * Returns the locations of each workload whose anti-affinity matches this one.
+ */
     private static Stream<Whereabouts> repelling(Scene scene) {
         return scene.view().neighbours().stream()
                 .flatMap((Neighbour other) ->

@@ -1,5 +1,5 @@
 /**
- * Hard conditions: may a workload run on a cluster, may it stay there, and if not, why in words.
+ * Hard scheduling constraints. Each filter decides whether a cluster may take or keep a workload, and explains a rejection.
  */
 @NullMarked
 package dev.portolan.scheduler.filter;

@@ -10,8 +10,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * How many replicas of a workload the quotas of its namespace admit. What it has already stays
- * admitted, whatever has become of the quotas since. Immutable.
+ * The number of a workload's replicas that its namespace's quotas admit. Assigned replicas stay admitted even if a quota is lowered. Immutable.
  */
 public final class Allowance {
     private final ResourceVector pod;
@@ -19,14 +18,16 @@ public final class Allowance {
     private final int inAll;
     private final @Nullable QuotaLimit tightest;
 
-    /** By cluster; empty where no quota has limits for single clusters. */
+    /**
+ * Empty if no quota has per-cluster limits.
+ */
     private final int[] on;
 
     private final @Nullable QuotaLimit[] tightestOn;
 
     /**
-     * @param current replicas that each cluster has
-     */
+ * @param current the assigned replicas by cluster
+ */
     Allowance(Fleet fleet, PlacementRequest request, int[] current) {
         this.pod = request.workload().request();
         this.current = current;
@@ -57,32 +58,38 @@ public final class Allowance {
         return IntStream.of(replicas).asLongStream().sum();
     }
 
-    /** Whether no quota holds for this workload. */
+    /**
+ * Returns true if no quota limits this workload.
+ */
     public boolean isUnlimited() {
         return inAll == Integer.MAX_VALUE && on.length == 0;
     }
 
-    /** The most replicas on all clusters together. */
+    /**
+ * Returns the maximum replicas over all clusters.
+ */
     public int inAll() {
         return inAll;
     }
 
-    /** The most replicas on one cluster. */
+    /**
+ * Returns the maximum replicas on one cluster.
+ */
     public int on(int cluster) {
         return on.length == 0 ? Integer.MAX_VALUE : Math.max(on[cluster], current[cluster]);
     }
 
     /**
-     * Which quota holds replicas back on all clusters together, with its numbers: {@code quota
-     * compute of namespace shop: 12 of 16 cpu used by others, 9 asked for, fits 1 of 3 replicas}.
-     *
-     * @param wanted replicas that would have been placed without it, more than {@link #inAll}
-     */
+ * Describes the tightest federation-wide quota: its usage, the request, and the replicas that fit.
+ * @param wanted the replicas that would be placed without the quota; more than {@link #inAll}
+ */
     public String refusal(int wanted) {
         return tightest == null ? "" : words(tightest, wanted, inAll);
     }
 
-    /** Why a cluster gets none of the replicas that are wanted there. */
+    /**
+ * Describes the quota that limits a cluster, whether per-cluster or federation-wide.
+ */
     public String refusalOn(int cluster, int wanted) {
         @Nullable QuotaLimit limit = on.length == 0 ? null : tightestOn[cluster];
         return limit == null || on(cluster) > inAll

@@ -13,20 +13,24 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What is free on the nodes of a fleet, as arrays: amounts by resource, and in each by node shape
- * or by cluster. Amounts are whole numbers below 2^53, so that doubles hold and divide them
- * exactly, several at a time. Immutable.
+ * The free resources of a fleet's nodes, in arrays indexed by resource and then by node shape or cluster. A node shape stands for a number of nodes with the same resources.
+ * 
+ * <p>Amounts are integers below 2^53, so doubles represent them exactly and the divisions can be vectorized. Immutable.
  */
 final class Capacity {
     static final int EPHEMERAL_STORAGE = 2;
     static final int PODS = 3;
 
-    /** Resources that every pod and node has; then those that are named, in their order. */
+    /**
+ * The first resource indexes. Extended resources follow in name order.
+ */
     private static final List<String> KNOWN = List.of("cpu", "memory", "ephemeral-storage", "pods");
 
     private final List<String> resources;
 
-    /** The first node shape of each cluster, and behind the last cluster the end. */
+    /**
+ * The index of each cluster's first node shape, followed by the total number of shapes.
+ */
     private final int[] first;
 
     private final int[] nodes;
@@ -97,7 +101,9 @@ final class Capacity {
         return Collections.unmodifiableList(withoutEligibleNodes);
     }
 
-    /** The resources that a pod asks for; -1 for one that no node has. */
+    /**
+ * Returns the indexes of the resources that a pod requests, with -1 for a resource that no node has.
+ */
     int[] requested(ResourceVector pod) {
         int[] requested = new int[KNOWN.size() + pod.extended().size()];
         int count = 0;
@@ -130,27 +136,32 @@ final class Capacity {
         return resources.get(resource);
     }
 
-    /** Free on the eligible nodes of a cluster together. */
+    /**
+ * Returns the total free amount on a cluster's eligible nodes.
+ */
     double free(int resource, int cluster) {
         return free[resource][cluster];
     }
 
-    /** On the eligible nodes of a cluster together, whoever uses it. */
+    /**
+ * Returns the total allocatable amount on a cluster's eligible nodes.
+ */
     double allocatable(int resource, int cluster) {
         return allocatable[resource][cluster];
     }
 
-    /** What a cluster has for placements: allocatable less what others use. */
+    /**
+ * Returns the amount available to Portolan: allocatable minus the usage of pods that it did not place.
+ */
     double offered(int resource, int cluster) {
         return offered[resource][cluster];
     }
 
     /**
-     * How many pods fit on the nodes of each cluster, one node at a time.
-     *
-     * @param requested at least one, and all of them known
-     * @param wanted how much of each
-     */
+ * Returns the number of pods that fit in each cluster, counted node by node.
+ * @param requested at least one resource index, none of them -1
+ * @param wanted the pod's request for each of these resources
+ */
     long[] onNodes(int[] requested, double[] wanted) {
         double[] times = new double[nodes.length];
         double[] scarcest = onNode[requested[0]];
@@ -176,12 +187,9 @@ final class Capacity {
     }
 
     /**
-     * How many of the places that a pod has on the nodes of a cluster are taken by other pods that
-     * are to come there, whose sizes are known together only. Those go where this one finds no
-     * place as far as they can: it may be less, and is never more than they need.
-     *
-     * @param requested as for {@link #onNodes}
-     */
+ * Estimates how many fewer pods fit on a cluster's nodes once other workloads' pending pods arrive. Only their total size is known. The estimate is optimistic: it assumes that they first fill the gaps that this pod cannot use.
+ * @param requested see {@link #onNodes}
+ */
     long takenBy(ResourceVector others, int cluster, int[] requested, double[] wanted) {
         double pods = others.pods();
         double cpu = others.cpu().value() / pods;
@@ -194,7 +202,7 @@ final class Capacity {
             }
             own = Math.floor(Math.max(0, own));
             if (own > 1) {
-                // Small beside the nodes: the room in total says enough.
+                // The pod is small relative to the nodes, so the check of total capacity suffices.
                 return 0;
             }
             double times = pods;

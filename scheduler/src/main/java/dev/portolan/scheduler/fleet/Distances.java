@@ -3,14 +3,17 @@ package dev.portolan.scheduler.fleet;
 import java.util.Locale;
 
 /**
- * Weighted round trips between something and each cluster of a fleet. What nobody has measured
- * counts as {@link #ASSUMED_MILLIS}, and is said. Filled by one thread, then only read.
+ * The weighted mean round-trip time between a set of clients or services and each cluster. A missing measurement counts as {@link #ASSUMED_MILLIS}. Filled by one thread, then only read.
  */
 public final class Distances {
-    /** Stands in for a round trip that nobody has measured: about that between continents. */
+    /**
+ * The substitute for a missing measurement: roughly an intercontinental round trip.
+ */
     public static final double ASSUMED_MILLIS = 150;
 
-    /** The round trip that is worth half of the best score. */
+    /**
+ * The round-trip time that scores 50 out of 100.
+ */
     private static final double HALF_SCORE_MILLIS = 50;
 
     private static final double ALL = 0.999;
@@ -25,10 +28,9 @@ public final class Distances {
     }
 
     /**
-     * Adds round trips that count with a share.
-     *
-     * @param millis NaN where it was not measured
-     */
+ * Adds the round-trip times of one client or service.
+ * @param millis by cluster; NaN if not measured
+ */
     public void add(double[] millis, double share) {
         shares += share;
         for (int c = 0; c < sums.length; c++) {
@@ -46,12 +48,16 @@ public final class Distances {
         return shares == 0 || measured[cluster] >= ALL * shares;
     }
 
-    /** 100 at 0 ms, 50 at 50 ms, 25 at 150 ms. */
+    /**
+ * Returns the latency score: 100 at 0 ms, 50 at 50 ms, 25 at 150 ms.
+ */
     public double score(int cluster) {
         return 100 * HALF_SCORE_MILLIS / (HALF_SCORE_MILLIS + millis(cluster));
     }
 
-    /** {@code 11.3 ms}, and what of it was assumed. */
+    /**
+ * Formats the mean, such as {@code 11.3 ms}, and notes any part that was assumed.
+ */
     public String print(int cluster) {
         String millisText = String.format(Locale.ROOT, "%.1f ms", millis(cluster));
         return isMeasured(cluster)

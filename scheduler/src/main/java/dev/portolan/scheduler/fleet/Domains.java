@@ -9,17 +9,15 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Which clusters fail together: those of one region, provider or label, and those that share a
- * zone, be it by way of a third. One that does not say where it is, is by itself. Pure.
+ * Groups clusters into failure domains by region, provider, zone or label. Clusters with overlapping zones are merged transitively (union-find). A cluster without a value for the key forms its own domain.
  */
 final class Domains {
     private Domains() {}
 
     /**
-     * For each cluster the position of the first one in its group.
-     *
-     * @param by as {@link SpreadRule} has it
-     */
+ * Returns each cluster's domain, identified by the index of the domain's first cluster.
+ * @param by a field or label name, as in {@link SpreadRule}
+ */
     static int[] of(List<MemberCluster> members, String by) {
         int[] first = IntStream.range(0, members.size()).toArray();
         Map<String, Integer> known = new HashMap<>();

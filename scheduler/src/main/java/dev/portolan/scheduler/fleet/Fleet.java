@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * The reports of all members, and what follows from them whatever is placed. A cluster is known by
- * its position in the order of the names. Made once for a list of members, in time that grows with
- * their node shapes and measured round trips. Safe for use by many threads.
+ * Precomputed, workload-independent data about all member clusters, shared by many scheduling decisions. A cluster is identified by its index in name order.
+ * 
+ * <p>The cost of building it grows with the node shapes and latency samples. Thread-safe.
  */
 public final class Fleet {
     private static final int REMEMBERED = 1_024;
@@ -36,8 +36,8 @@ public final class Fleet {
     private final Memo<String, int[]> domains;
 
     /**
-     * @param members in the order of their names
-     */
+ * @param members sorted by name
+ */
     public Fleet(List<MemberCluster> members) {
         this.members = members;
         this.domains = new Memo<>(REMEMBERED, by -> Domains.of(members, by));
@@ -67,7 +67,9 @@ public final class Fleet {
         return members.size();
     }
 
-    /** Whether it was made for this very list: to compare what is in it would take too long. */
+    /**
+ * Returns true if the index was built from this list instance. Comparing contents would be too slow.
+ */
     @SuppressWarnings("ReferenceEquality")
     public boolean isOf(List<MemberCluster> others) {
         return members == others;
@@ -77,7 +79,9 @@ public final class Fleet {
         return members.get(cluster);
     }
 
-    /** -1 for a cluster that is no member. */
+    /**
+ * Returns a cluster's index, or -1 if it is not a member.
+ */
     public int position(ClusterName name) {
         return positions.getOrDefault(name, -1);
     }
@@ -94,17 +98,20 @@ public final class Fleet {
         return !silent.contains(cluster);
     }
 
-    /** Those that are not ready. */
     public List<Integer> silent() {
         return silent;
     }
 
-    /** Those with a taint that somebody has set. */
+    /**
+ * Returns the clusters with a taint other than the unreachable taint.
+ */
     public List<Integer> tainted() {
         return tainted;
     }
 
-    /** Those that do not serve all of these kinds. */
+    /**
+ * Returns the clusters that do not serve all of these kinds.
+ */
     public BitSet lacking(Set<String> apis) {
         BitSet lacking = new BitSet();
         byApis.forEach((served, clusters) -> {
@@ -115,17 +122,17 @@ public final class Fleet {
         return lacking;
     }
 
-    /** Those that an affinity allows; not to be changed. */
+    /**
+ * Returns the clusters that match an affinity. The result is cached; do not modify it.
+ */
     public BitSet allowed(ClusterAffinity affinity) {
         return allowed.of(affinity);
     }
 
     /**
-     * Groups of clusters that fail together: for each cluster the position of the first one in its
-     * group. Not to be changed.
-     *
-     * @param by as {@link dev.portolan.model.policy.SpreadRule} has it
-     */
+ * Returns each cluster's failure domain, identified by the index of the domain's first cluster. The result is cached; do not modify it.
+ * @param by a field or label name, as in a spread rule
+ */
     public int[] domains(String by) {
         return domains.of(by);
     }

@@ -5,9 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Remembers what a pure function gave for the last few arguments. Safe for use by many threads.
- *
- * @param <K> has a value's equality
+ * A bounded cache of a pure function's results. Thread-safe.
+ * @param <K> the argument type, which must have value equality
  */
 final class Memo<K, V> {
     private final Function<K, V> function;
@@ -15,8 +14,8 @@ final class Memo<K, V> {
     private final Map<K, V> known = new ConcurrentHashMap<>();
 
     /**
-     * @param most results that are kept; beyond that it forgets all
-     */
+ * @param most the size at which the whole cache is cleared
+ */
     Memo(int most, Function<K, V> function) {
         this.most = most;
         this.function = function;

@@ -14,10 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * How many pods of one workload fit on each cluster: exact over what is free on its nodes,
- * fragmentation included, and never more than what is free in total beside that which others have
- * reserved and do not use yet. What the workload itself uses counts as free for it: its pods may
- * stay where they are. Immutable.
+ * The number of one workload's pods that fit on each cluster. Pods are counted node by node, which accounts for fragmentation, and capped by the cluster's free total after other workloads' reservations. The workload's own usage counts as free, because its pods may stay. Immutable.
  */
 public final class Room {
     private final Fleet fleet;
@@ -27,20 +24,24 @@ public final class Room {
     private final int[] requested;
     private final double[] wanted;
 
-    /** Free in total for this workload: by requested resource and cluster. */
+    /**
+ * The total amount available to this workload, by requested resource and cluster.
+ */
     private final double[][] left;
 
     private final int[] fits;
     private final Map<Integer, Own> own = new HashMap<>();
 
-    /** What the workload has reserved on a cluster, and what it is seen using. */
+    /**
+ * The workload's reservation and observed usage on one cluster.
+ */
     private record Own(ResourceVector reserved, ResourceVector used) {
         static final Own NOTHING = new Own(ResourceVector.ZERO, ResourceVector.ZERO);
     }
 
     /**
-     * @param claims what placements hold on each cluster, this workload included
-     */
+ * @param claims the reservations on each cluster, including this workload's
+ */
     Room(Fleet fleet, List<Claim> claims, PlacementRequest request) {
         this.fleet = fleet;
         this.capacity = fleet.capacity(request.workload().nodeConstraints());
@@ -72,7 +73,7 @@ public final class Room {
                                 ResourceVector.ZERO));
         boolean gaveWay = placement.status().preempted() > 0;
         for (Placement.ClusterStatus seen : placement.status().clusters()) {
-            // What still runs where it has given way is no longer its own.
+            // Preempted pods may still run, but their capacity no longer belongs to this workload.
             ResourceVector used =
                     gaveWay
                             ? seen.observed().min(placement.spec().reservedOn(seen.cluster()))
@@ -128,9 +129,8 @@ public final class Room {
     }
 
     /**
-     * How large a pod is beside the mean of those that have been placed so far, over cpu, memory
-     * and what else it asks for: 1 for an equal one, and where there are none.
-     */
+ * Returns the pod's size relative to the mean placed pod, averaged over the scored resources. Returns 1 if no pod is placed.
+ */
     public double size() {
         double pods = claims.stream().mapToDouble(claim -> claim.total().pods()).sum();
         double ratios = 0;
@@ -150,7 +150,9 @@ public final class Room {
         return counted == 0 ? 1 : ratios / counted;
     }
 
-    /** What others have reserved on a cluster and do not use yet. */
+    /**
+ * Returns the resources that other workloads have reserved on a cluster but do not use yet.
+ */
     private ResourceVector coming(int cluster) {
         ResourceVector pending = claims.get(cluster).pending();
         Own mine = own.get(cluster);
@@ -159,12 +161,16 @@ public final class Room {
                 : others(pending, mine.reserved().minus(mine.used()).max(ResourceVector.ZERO));
     }
 
-    /** Up to {@link Integer#MAX_VALUE}, where a pod requests nothing. */
+    /**
+ * Returns the number of pods that fit, or {@link Integer#MAX_VALUE} if the pod requests nothing.
+ */
     public int fits(int cluster) {
         return fits[cluster];
     }
 
-    /** What is free in total for the workload, its own use included. */
+    /**
+ * Returns the total resources available to the workload, including its own usage.
+ */
     public ResourceVector free(int cluster) {
         var status = fleet.member(cluster).status();
         Claim claim = claims.get(cluster);
@@ -181,8 +187,8 @@ public final class Room {
                 status.allocatable()
                         .minus(status.foreign())
                         .minus(others(claim.total(), mine.reserved().max(mine.used())));
-        // The commit checks totals, and reports of nodes and of pods are not of the same moment:
-        // never plan beyond it.
+        // Node and pod reports are taken at different times, so cap the result at the total that
+        // the commit will check.
         return onNodes.minus(pending.max(onNodes.minus(committable)));
     }
 
@@ -191,9 +197,8 @@ public final class Room {
     }
 
     /**
-     * How much of the scarcest resource that pods ask for would be left after so many of them, in
-     * percent of what the cluster has.
-     */
+ * Returns the requested resource with the lowest free percentage after placing the given number of pods.
+ */
     public Scarcest after(int cluster, int pods) {
         String scarcest = "cpu";
         double least = 100;
@@ -209,7 +214,9 @@ public final class Room {
         return new Scarcest(scarcest, least);
     }
 
-    /** The percentage of {@link #after} alone. */
+    /**
+ * Returns only the percentage of {@link #after}, without allocating.
+ */
     public double percentAfter(int cluster, int pods) {
         double least = 100;
         for (int i = 0; i < requested.length; i++) {
@@ -220,13 +227,14 @@ public final class Room {
         return least;
     }
 
-    /** A resource, and how much of it is left. */
+    /**
+ * A resource and the free percentage of its allocatable amount.
+ */
     public record Scarcest(String resource, double percent) {}
 
     /**
-     * Ephemeral storage and the number of pods are limits, and say nothing of how full it is; nor
-     * does what no node has, where the workload may still run from before.
-     */
+ * Returns true if a resource indicates utilization. Ephemeral storage and pod count are only limits. A resource that no node offers any longer is skipped too.
+ */
     private boolean counts(int request) {
         return requested[request] >= 0
                 && requested[request] != Capacity.EPHEMERAL_STORAGE
@@ -239,7 +247,9 @@ public final class Room {
         return all <= 0 ? 0 : Math.clamp(100 * after / all, 0, 100);
     }
 
-    /** Why not even one fits, with the resource and the numbers. */
+    /**
+ * Explains why no pod fits, with the resource and the amounts.
+ */
     public String shortage(int cluster) {
         int eligible = nodes(eligibleShapes(cluster));
         int all = nodes(fleet.member(cluster).status().nodeShapes());
@@ -269,13 +279,7 @@ public final class Room {
         ResourceVector total = free(cluster);
         String scarce = pod.firstBeyond(total);
         if (!scarce.isEmpty()) {
-            return "needs "
-                    + amount(pod, scarce)
-                    + ", "
-                    + name
-                    + " has "
-                    + amount(total, scarce)
-                    + " free beside what is reserved";
+            return "needs " + amount(pod, scarce) + ", " + name + " has " + amount(total, scarce) + " free after reservations";
         }
         ResourceVector largest = ResourceVector.ZERO;
         for (NodeShape shape : eligibleShapes(cluster)) {

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measured round trips between the clusters of a fleet, in milliseconds: not symmetric, perhaps
- * incomplete. What nobody has measured in one direction is taken from the other, else it is NaN.
- * Immutable but for what it remembers.
+ * The measured round-trip times between clusters, in milliseconds. The matrix may be asymmetric and incomplete: a missing value falls back to the opposite direction, then to NaN. Thread-safe.
  */
 public final class RoundTrips {
     private static final int REMEMBERED = 256;
 
-    /** What one cluster has measured, by the position of the other end, rising. */
+    /**
+ * One cluster's measurements, sorted by the index of the target.
+ */
     private static final class Row {
         private final int[] to;
         private final double[] millis;
@@ -61,17 +61,23 @@ public final class RoundTrips {
         }
     }
 
-    /** From one cluster to each; not to be changed. */
+    /**
+ * Returns the times from one cluster to all. The result is cached; do not modify it.
+ */
     public double[] from(int cluster) {
         return from.of(cluster);
     }
 
-    /** From each cluster to one; not to be changed. */
+    /**
+ * Returns the times from all clusters to one. The result is cached; do not modify it.
+ */
     public double[] to(int cluster) {
         return to.of(cluster);
     }
 
-    /** From clients to each cluster, by their shares; a region counts as its nearest member. */
+    /**
+ * Returns the mean time from the clients to each cluster, weighted by their shares. A client region is represented by its nearest member.
+ */
     public Distances from(List<LatencyRule.Client> sources) {
         return clients.of(sources);
     }
@@ -113,7 +119,9 @@ public final class RoundTrips {
         return nearest;
     }
 
-    /** Puts the shorter one of each into {@code nearest}; what is NaN is longer than everything. */
+    /**
+ * Stores the element-wise minimum in {@code nearest}, treating NaN as infinite.
+ */
     public static void keepNearer(double[] nearest, double[] other) {
         for (int c = 0; c < nearest.length; c++) {
             if (Double.isNaN(nearest[c]) || other[c] < nearest[c]) {

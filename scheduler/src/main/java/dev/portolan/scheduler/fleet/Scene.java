@@ -14,8 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One decision's question: a workload before a fleet, at a time. Clusters are known by their
- * position. Immutable.
+ * The inputs of one scheduling decision: the workload, its current assignment, the fleet and the time. Filters and scorers read it, and identify clusters by fleet index. Immutable.
  */
 public final class Scene {
     private static final int NOWHERE = -1;
@@ -31,8 +30,8 @@ public final class Scene {
     private final Allowance allowance;
 
     /**
-     * @param fleet made for the members of the view
-     */
+ * @param fleet the index of the view's members
+ */
     public Scene(Fleet fleet, FleetView view, PlacementRequest request, Instant now) {
         this.fleet = fleet;
         this.view = view;
@@ -54,7 +53,9 @@ public final class Scene {
         }
     }
 
-    /** Takes replicas that have long been pending or refused off their cluster. */
+    /**
+ * Unassigns replicas that have been pending or refused for too long, so that they are scheduled again.
+ */
     private void leave(Placement.ClusterStatus seen) {
         int cluster = fleet.position(seen.cluster());
         if (cluster < 0) {
@@ -76,7 +77,9 @@ public final class Scene {
                 .ifPresent(refusal -> limit(cluster, refusal.accepted()));
     }
 
-    /** A Job moves only whole, so one pod that runs or has succeeded keeps all of its share. */
+    /**
+ * A Job moves only as a unit, so one running or succeeded pod keeps its whole share in place.
+ */
     private boolean isStartedBatch(Placement.ClusterStatus seen) {
         return request.workload().ref().isBatch()
                 && (seen.ready() > 0 || seen.observed().pods() > 0);
@@ -88,12 +91,16 @@ public final class Scene {
         stuck.set(cluster);
     }
 
-    /** Replicas of a cluster's share that it refuses to create; not part of {@link #current}. */
+    /**
+ * Returns the assigned replicas that a cluster refuses to create. {@link #current} excludes them.
+ */
     public int refused(int cluster) {
         return refused.getOrDefault(cluster, 0);
     }
 
-    /** Clusters where replicas have long been pending or refused. */
+    /**
+ * Returns the clusters where replicas have been pending or refused for too long.
+ */
     public int[] stuck() {
         return stuck.stream().toArray();
     }
@@ -102,7 +109,6 @@ public final class Scene {
         return Arrays.stream(replicas).map(count -> Math.max(0, count)).toArray();
     }
 
-    /** How many clusters there are. */
     public int size() {
         return replicas.length;
     }
@@ -135,12 +141,16 @@ public final class Scene {
         return fleet.member(cluster);
     }
 
-    /** Whether the workload is there, be it with 0 replicas. */
+    /**
+ * Returns true if the workload is assigned to the cluster, possibly with zero replicas.
+ */
     public boolean isAt(int cluster) {
         return replicas[cluster] != NOWHERE;
     }
 
-    /** Whether the workload is anywhere yet; it is not where a decision found no place. */
+    /**
+ * Returns true if the workload is assigned to at least one cluster.
+ */
     public boolean isPlaced() {
         return request.current()
                 .filter(placement -> !placement.spec().clusters().isEmpty())
@@ -148,9 +158,8 @@ public final class Scene {
     }
 
     /**
-     * The fewest replicas that a new cluster must take: all of a divided Job, whose copy runs
-     * whole, or else one.
-     */
+ * Returns the minimum replicas that a new cluster must take: all of them for a Job in Divide mode, which cannot be split, and otherwise one.
+ */
     public int minimumShare() {
         return request.workload().ref().isBatch()
                         && request.policy().spec().replicas().mode() == ReplicaRule.Mode.Divide
@@ -158,7 +167,9 @@ public final class Scene {
                 : 1;
     }
 
-    /** Replicas that it has there so far. */
+    /**
+ * Returns the replicas currently assigned to a cluster, except stuck ones.
+ */
     public int current(int cluster) {
         return Math.max(0, replicas[cluster]);
     }

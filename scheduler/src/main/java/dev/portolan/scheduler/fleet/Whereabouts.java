@@ -14,14 +14,15 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Where some neighbours of the workload in question are. Pure.
- *
- * @param by what makes a place, as {@link SpreadRule} has it
+ * The failure domains occupied by neighbours: other workloads that affinity or anti-affinity relates to the one being scheduled.
+ * @param by the field or label that defines a domain, as in {@link SpreadRule}
  */
 public record Whereabouts(Scene scene, String by, List<Neighbour> neighbours) {
     private static final int TOLD = 3;
 
-    /** Of those that a term of the workload's policy means. */
+    /**
+ * Returns the locations of the workloads that match a term.
+ */
     public static Whereabouts of(Scene scene, WorkloadTerm term) {
         Namespace home = scene.request().workload().ref().namespace();
         return new Whereabouts(
@@ -33,19 +34,25 @@ public record Whereabouts(Scene scene, String by, List<Neighbour> neighbours) {
                         .toList());
     }
 
-    /** For each cluster the place that it is in. */
+    /**
+ * Returns the domain of each cluster.
+ */
     public int[] placeOf() {
         return scene.fleet().domains(by);
     }
 
-    /** The places where any of them is. */
+    /**
+ * Returns the domains that contain any of the neighbours.
+ */
     public BitSet places() {
         BitSet places = new BitSet();
         neighbours.forEach(neighbour -> addPlaces(neighbour, place -> true, places));
         return places;
     }
 
-    /** Adds the places where one of them is, of those that count. */
+    /**
+ * Adds a neighbour's domains to the set if the predicate accepts them.
+ */
     public void addPlaces(Neighbour neighbour, IntPredicate counts, BitSet places) {
         int[] placeOf = placeOf();
         for (ClusterName name : neighbour.clusters()) {
@@ -56,7 +63,9 @@ public record Whereabouts(Scene scene, String by, List<Neighbour> neighbours) {
         }
     }
 
-    /** One of them and where it is, if that is in the same place as a cluster. */
+    /**
+ * Describes a neighbour in the same domain as the cluster, if there is one.
+ */
     public Optional<String> near(int cluster) {
         int[] placeOf = placeOf();
         for (Neighbour neighbour : neighbours) {
@@ -71,13 +80,17 @@ public record Whereabouts(Scene scene, String by, List<Neighbour> neighbours) {
         return Optional.empty();
     }
 
-    /** {@code on fra}, {@code in the same region as fra}. */
+    /**
+ * Returns a phrase such as {@code on fra} or {@code in the same region as fra}.
+ */
     public String in(int cluster) {
         ClusterName name = scene.member(cluster).name();
         return by.equals(SpreadRule.CLUSTER) ? "on " + name : "in the same " + by + " as " + name;
     }
 
-    /** The first of them with all its clusters; empty where there is none. */
+    /**
+ * Describes the first neighbour and its clusters, if there is one.
+ */
     public Optional<String> first() {
         return neighbours.stream()
                 .findFirst()

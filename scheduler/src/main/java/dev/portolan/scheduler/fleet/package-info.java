@@ -1,6 +1,5 @@
 /**
- * What a decision reads, as arrays over the clusters in the order of their names: the reports of
- * the members, what follows from them for many decisions, and what one workload finds.
+ * The inputs of a scheduling decision, as arrays indexed by cluster in name order. {@code FleetIndex} holds the data that many decisions share; {@code SchedulingContext} adds the data of one workload.
  */
 @NullMarked
 package dev.portolan.scheduler.fleet;

@@ -21,8 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What one workload needs, and what it thinks of each cluster, whatever else is placed there.
- * Clusters are known by their position. Immutable.
+ * One workload as the rebalancer models it: its replicas, and its limit and cost on each cluster, independent of other workloads. Clusters are identified by fleet index. Immutable.
  */
 public final class Demand {
     private static final double BEST = 100;
@@ -35,7 +34,6 @@ public final class Demand {
     private final double capacityWeight;
     private final Rules rules;
 
-    /** Whether it is to have all its replicas or none. */
     private final boolean isWhole;
 
     private Demand(
@@ -57,7 +55,9 @@ public final class Demand {
         this.isWhole = isWhole;
     }
 
-    /** Whether there is a choice: what is duplicated or divided by fixed weights has none. */
+    /**
+ * Returns true if the policy leaves a choice. Duplication and fixed weights leave none.
+ */
     static boolean isFree(PlacementRequest request) {
         ReplicaRule rule = request.policy().spec().replicas();
         return request.workload().replicas() > 0
@@ -99,7 +99,9 @@ public final class Demand {
                 request.policy().spec().replicas().allOrNothing() && !scene.isPlaced());
     }
 
-    /** Others may leave: what counts is how large the nodes are, not what is free on them now. */
+    /**
+ * Counts by allocatable rather than free resources, because the search may move other workloads away.
+ */
     private static int onEmptyNodes(Scene scene, int cluster) {
         MemberCluster.Status status = scene.member(cluster).status();
         List<NodeShape> eligible = scene.room().eligibleShapes(cluster);
@@ -144,22 +146,30 @@ public final class Demand {
         return request.workload().replicas();
     }
 
-    /** Replicas that a cluster has so far. */
+    /**
+ * Returns the replicas currently on a cluster.
+ */
     public int current(int cluster) {
         return current[cluster];
     }
 
-    /** The most that a cluster could have, were nothing else there. */
+    /**
+ * Returns the maximum replicas on a cluster if no other workload ran there.
+ */
     public int most(int cluster) {
         return most[cluster];
     }
 
-    /** What one replica there costs by all scores but those of capacity and stability. */
+    /**
+ * Returns the weighted score points that one replica loses on a cluster, excluding capacity and stability.
+ */
     public double cost(int cluster) {
         return costs[cluster];
     }
 
-    /** What it costs to move one replica: what the score of stability would lose by it. */
+    /**
+ * Returns the cost of moving one replica, which equals the stability score that it loses.
+ */
     public double moving() {
         return moving;
     }
@@ -169,10 +179,9 @@ public final class Demand {
     }
 
     /**
-     * The part of the objective that does not depend on others.
-     *
-     * @param shares replicas by cluster
-     */
+ * Returns the part of the objective that is independent of other workloads.
+ * @param shares replicas by cluster
+ */
     Value value(int[] shares) {
         int placed = 0;
         double cost = 0;
@@ -185,7 +194,9 @@ public final class Demand {
                 isWhole && unplaced > 0 ? replicas() : unplaced, rules.broken(shares), cost);
     }
 
-    /** How many replicas are no longer where they were. */
+    /**
+ * Returns the number of replicas that the shares take off their current cluster.
+ */
     int moved(int[] shares) {
         int moved = 0;
         for (int c = 0; c < shares.length; c++) {

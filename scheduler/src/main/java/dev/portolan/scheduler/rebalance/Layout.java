@@ -5,12 +5,12 @@ import dev.portolan.model.rebalance.Value;
 import java.util.List;
 
 /**
- * Where the replicas of all workloads are while one thread looks for a better place, with the value
- * of the objective kept up to date. Room is not enforced here: a chain of moves may pass through a
- * cluster that is too full. Mutable.
+ * A mutable assignment of all workloads' replicas to clusters, which the rebalancer searches over. Each move updates the objective value incrementally. Capacity is not enforced, so a chain of moves may overfill a cluster temporarily. Not thread-safe.
  */
 final class Layout {
-    /** In place of a cluster: replicas without a place come from here. */
+    /**
+ * The pseudo cluster index of unplaced replicas.
+ */
     static final int NOWHERE = -1;
 
     private final List<Demand> demands;
@@ -24,7 +24,9 @@ final class Layout {
     private final double[] crowding;
     private Value total = Value.ZERO;
 
-    /** Where they are now; a move costs nothing. */
+    /**
+ * Creates the current layout, without move costs.
+ */
     Layout(Objective objective) {
         this(objective, current(objective), false);
     }
@@ -34,9 +36,8 @@ final class Layout {
     }
 
     /**
-     * @param movesCost whether replicas that are not where they were count with what it costs to
-     *     move them
-     */
+ * @param movesCost whether the value includes the cost of moving replicas off their current cluster
+ */
     Layout(Objective objective, int[][] shares, boolean movesCost) {
         this.demands = objective.demands();
         this.supply = objective.supply();
@@ -96,7 +97,9 @@ final class Layout {
         return shares[workload][cluster];
     }
 
-    /** Replicas of a workload by cluster; a copy. */
+    /**
+ * Returns a copy of a workload's replicas by cluster.
+ */
     int[] shares(int workload) {
         return shares[workload].clone();
     }
@@ -105,22 +108,27 @@ final class Layout {
         return Math.max(0, unplaced[workload]);
     }
 
-    /** How many replicas more a workload could have there, were nothing else there. */
+    /**
+ * Returns the additional replicas that a workload may have on a cluster, ignoring other workloads.
+ */
     int most(int workload, int cluster) {
         return demands.get(workload).most(cluster) - shares[workload][cluster];
     }
 
-    /** What is taken of a cluster, in the order of the resources; a copy. */
+    /**
+ * Returns a copy of a cluster's load, in the order of {@link Supply#resources}.
+ */
     double[] load(int cluster) {
         return load[cluster].clone();
     }
 
-    /** Whether what is there fits. */
     boolean holds(int cluster) {
         return supply.holds(cluster, load[cluster]);
     }
 
-    /** Moves replicas; {@link #NOWHERE} may stand for either end. */
+    /**
+ * Moves replicas. Either end may be {@link #NOWHERE}.
+ */
     void move(int workload, int from, int to, int replicas) {
         shift(workload, from, -replicas);
         shift(workload, to, replicas);
@@ -141,7 +149,9 @@ final class Layout {
         crowding[cluster] = cost;
     }
 
-    /** Puts a workload where it was. */
+    /**
+ * Resets a workload to earlier shares.
+ */
     void restore(int workload, int[] before) {
         for (int c = 0; c < before.length; c++) {
             int more = before[c] - shares[workload][c];

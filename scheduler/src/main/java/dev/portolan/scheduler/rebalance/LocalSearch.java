@@ -10,19 +10,21 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * Looks for a better layout. First it moves replicas as long as that helps, where the target is
- * full together with those that make room. Then it anneals: random moves, of which worse ones are
- * taken too, ever more rarely, so that it finds its way out of what no single move betters. Ends
- * after a number of steps, each of which is one change that was tried, never with a worse layout
- * than the first part finds. The same seed gives the same layout. For one thread.
+ * Improves a replica layout by greedy descent and simulated annealing.
+ * 
+ * <p>The descent applies improving moves, ejecting another workload if the target is full. Annealing then tries random moves until the step budget is spent, and accepts worse ones with falling probability to escape local minima. A second descent follows. The result is never worse than that of the first descent. Deterministic for a seed; not thread-safe.
  */
 final class LocalSearch {
-    /** Losses that are taken at first and at last, as parts of a workload's mean cost. */
+    /**
+ * Temperatures are fractions of the mean cost per workload.
+ */
     private static final double HOT = 0.05;
 
     private static final double COLD = 0.0005;
 
-    /** One in so many random changes moves a single replica. */
+    /**
+ * One in this many random moves takes a single replica instead of a whole share.
+ */
     private static final int SINGLE = 5;
 
     private final Layout layout;
@@ -64,7 +66,9 @@ final class LocalSearch {
         }
     }
 
-    /** Until no single move and no pair of moves helps. */
+    /**
+ * Applies improvements until no single move, with or without an ejection, helps.
+ */
     private void descend() {
         int idle = 0;
         for (int w = 0; idle < workloads; w = (w + 1) % workloads) {
@@ -72,10 +76,14 @@ final class LocalSearch {
         }
     }
 
-    /** Replicas of a workload that change their cluster. */
+    /**
+ * A move of some of a workload's replicas between two clusters.
+ */
     private record Step(int workload, int from, int to, int replicas) {}
 
-    /** Makes the best move of a workload, if any helps, with the one that makes room for it. */
+    /**
+ * Applies a workload's best improving move, with an ejection if needed. Returns false if there is none.
+ */
     private boolean improve(int workload) {
         Value best = layout.value();
         List<Step> found = List.of();
@@ -106,7 +114,9 @@ final class LocalSearch {
         return !found.isEmpty();
     }
 
-    /** The best move out of a cluster that is too full, if the whole is then better. */
+    /**
+ * Returns the best move that relieves an overfull cluster and beats {@code bound}, or null.
+ */
     private @Nullable Step eject(int full, int newcomer, Value bound) {
         Value best = bound;
         Step found = null;
@@ -148,7 +158,9 @@ final class LocalSearch {
         }
     }
 
-    /** One random change, taken back where it breaks more rules or loses more than allowed. */
+    /**
+ * Applies a random move. Undoes it if it adds unplaced replicas or violations, exceeds capacity, or costs too much.
+ */
     private void wander(double loss) {
         Value before = layout.value();
         List<Step> made = new ArrayList<>();
@@ -174,7 +186,9 @@ final class LocalSearch {
         }
     }
 
-    /** One of the clusters that have it, or nowhere where something is missing. */
+    /**
+ * Returns {@link Layout#NOWHERE} if the workload has unplaced replicas, and otherwise one of its clusters at random.
+ */
     private int origin(int workload) {
         int from = random.nextInt(clusters);
         for (int i = 0; i < clusters && layout.unplaced(workload) == 0; i++) {
@@ -186,7 +200,9 @@ final class LocalSearch {
         return Layout.NOWHERE;
     }
 
-    /** Two clusters exchange what they have of a workload; now and then it is one replica only. */
+    /**
+ * Swaps a workload's shares between two clusters, or sometimes moves a single replica.
+ */
     private void exchange(int workload, int from, int to, List<Step> made) {
         int there = from < 0 ? layout.unplaced(workload) : layout.share(workload, from);
         int back = from < 0 ? 0 : layout.share(workload, to);
@@ -203,7 +219,9 @@ final class LocalSearch {
         }
     }
 
-    /** Another one goes, to where the newcomer was or anywhere. */
+    /**
+ * Moves another workload out of the overfull cluster, to the vacated cluster or a random one.
+ */
     private void makeRoom(int full, int free, int newcomer, List<Step> made) {
         int other = random.nextInt(workloads);
         for (int i = 0; i < workloads; i++) {

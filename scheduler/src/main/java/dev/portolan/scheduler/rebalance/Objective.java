@@ -11,15 +11,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What placing is to achieve, for all workloads together: first no replica without a place, then no
- * rule broken, then the least cost. The scheduler decides by the same for one workload beside the
- * others as they are: its scores, with their weights, are what the next replica adds here. {@link
- * Rebalancer} looks for less of it, and tests compare both with the optimum.
- *
- * <p>Workloads that are duplicated or divided by fixed weights have no choice: they take room, and
- * do not count. Services are where the view says, though what serves them may move. Room counts in
- * total and by the size of the nodes; how pods lie on the nodes is seen when a move is made.
- * Immutable.
+ * The function that {@link Rebalancer} minimizes over all workloads: first unplaced replicas, then rule violations, then cost. The scheduler's weighted scores are the marginal cost of one replica in this function, so tests can compare both with the optimum.
+ * 
+ * <p>Duplicated and fixed-weight workloads consume capacity but are not optimized. Service locations are treated as fixed. Capacity is modelled by cluster totals and node sizes; fragmentation is checked only when a move is executed. Immutable.
  */
 public final class Objective {
     private final List<Demand> demands;
@@ -31,8 +25,8 @@ public final class Objective {
     }
 
     /**
-     * @param requests the workloads with where they are; those that have no choice are left out
-     */
+ * @param requests the workloads and their current placements; the ones that cannot be rebalanced are skipped
+ */
     public static Objective of(
             Profile profile, FleetView view, List<PlacementRequest> requests, Instant now) {
         Fleet fleet = new Fleet(view.members());
@@ -44,7 +38,9 @@ public final class Objective {
         return new Objective(demands, Supply.of(view, demands));
     }
 
-    /** The workloads that have a choice, in the order in which they were given. */
+    /**
+ * Returns the workloads that can be rebalanced, in input order.
+ */
     public List<Demand> demands() {
         return demands;
     }
@@ -53,16 +49,17 @@ public final class Objective {
         return supply;
     }
 
-    /** Of the workloads where they are. */
+    /**
+ * Evaluates the current placement.
+ */
     public Value value() {
         return new Layout(this).value();
     }
 
     /**
-     * Of the workloads where they might be.
-     *
-     * @param shares replicas by workload and cluster, in the order of {@link #demands}
-     */
+ * Evaluates a hypothetical placement.
+ * @param shares replicas by workload and cluster, in the order of {@link #demands}
+ */
     public Value value(int[][] shares) {
         return new Layout(this, shares).value();
     }

@@ -13,9 +13,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Looks at all workloads together and proposes moves that are worth more than they cost. Workloads
- * with protected volumes stay with their primary. Pure: the same input gives the same proposal. The
- * time grows with the steps, not with the clock; memory with workloads times clusters.
+ * Optimizes the placement of all workloads together, and proposes the moves whose gain exceeds their cost. Workloads with protected volumes stay with their primary.
+ * 
+ * <p>Deterministic: the search counts steps instead of reading a clock. Memory grows with workloads times clusters.
  */
 public final class Rebalancer implements MoveProposer {
     private static final long SEED = 1;
@@ -26,15 +26,17 @@ public final class Rebalancer implements MoveProposer {
     private final long steps;
 
     /**
-     * @param steps how many changes are tried
-     */
+ * @param steps the number of moves to try
+ */
     public Rebalancer(Profile profile, long seed, long steps) {
         this.profile = profile;
         this.seed = seed;
         this.steps = steps;
     }
 
-    /** One for the steps that a federation of the usual size takes in a second or two. */
+    /**
+ * Returns a rebalancer whose search takes a second or two on a typical federation.
+ */
     public static Rebalancer standard() {
         return new Rebalancer(Profile.standard(), SEED, STEPS);
     }

@@ -12,16 +12,16 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * What the clusters have for the workloads in question, and what it costs to fill them. A replica
- * pays what the score of capacity loses where it comes to: how full the cluster then is. Summed up
- * from the first replica to the last that is half the square of how full it gets, times the number
- * of replicas that fill it, whatever their order. Replicas count by the room that they take, and
- * the weight is the mean of their policies'. Immutable.
+ * The capacity that each cluster offers to the rebalancer, and the cost of using it.
+ * 
+ * <p>A replica costs the capacity score that it loses, which is proportional to the cluster's utilization {@code u}. Summed over all replicas, in any order, that is {@code slope * u * u / 2}. The slope is 100 points, times the policies' mean capacity weight, times the number of average pods that fill the cluster. Immutable.
  */
 public final class Supply {
     private static final double POINTS = 100;
 
-    /** What can be scarce; the others are limits, and say nothing of how full a cluster is. */
+    /**
+ * Only the first two resources, CPU and memory, determine utilization. The others are only limits.
+ */
     private static final int SCARCE = 2;
 
     private final List<String> resources;
@@ -136,37 +136,48 @@ public final class Supply {
         return resources.stream().mapToDouble(vector::amount).toArray();
     }
 
-    /** How many clusters there are. */
     public int size() {
         return slope.length;
     }
 
-    /** The resources that count, by their Kubernetes names; cpu and memory come first. */
+    /**
+ * Returns the Kubernetes names of the modelled resources, CPU and memory first.
+ */
     public List<String> resources() {
         return resources;
     }
 
-    /** What one replica takes, in the order of the resources. */
+    /**
+ * Returns one replica's request, in the order of {@link #resources}.
+ */
     public double[] taken(Demand demand) {
         return amounts(resources, demand.request().workload().request());
     }
 
-    /** What a cluster has for the workloads in question, in the order of the resources. */
+    /**
+ * Returns the amounts available to the rebalanced workloads, in the order of {@link #resources}.
+ */
     public double[] offered(int cluster) {
         return offered[cluster].clone();
     }
 
-    /** What a cluster has in all, in the order of the resources. */
+    /**
+ * Returns a cluster's allocatable amounts, in the order of {@link #resources}.
+ */
     public double[] allocatable(int cluster) {
         return allocatable[cluster].clone();
     }
 
-    /** What it costs to fill a cluster from nothing to the brim, times two. */
+    /**
+ * Returns twice the cost of filling an empty cluster completely.
+ */
     public double slope(int cluster) {
         return slope[cluster];
     }
 
-    /** Whether so much fits, resource by resource. */
+    /**
+ * Returns true if the cluster offers enough of every resource for the load.
+ */
     boolean holds(int cluster, double[] load) {
         for (int r = 0; r < load.length; r++) {
             if (load[r] > 0 && load[r] > offered[cluster][r]) {
@@ -177,14 +188,16 @@ public final class Supply {
     }
 
     /**
-     * The cost of a cluster that holds so much of the workloads in question: 0 where it is nothing.
-     */
+ * Returns the cost that the rebalanced workloads' load adds to a cluster; 0 for no load.
+ */
     double crowding(int cluster, double[] load) {
         double full = fullness(cluster, load);
         return slope[cluster] * (full * full - base[cluster] * base[cluster]) / 2;
     }
 
-    /** How full a cluster is of what is scarcest there, from 0 to 1. */
+    /**
+ * Returns the higher of CPU and memory utilization, from 0 to 1.
+ */
     private double fullness(int cluster, double[] load) {
         double fullest = 0;
         for (int r = 0; r < SCARCE; r++) {

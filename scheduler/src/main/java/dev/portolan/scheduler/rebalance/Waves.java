@@ -13,21 +13,23 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * Puts the way from one layout to another in an order in which every replica finds room before it
- * leaves its old place, the best moves first. Where that or the budget ends, it goes as far as it
- * is worth it. Mutable, for one use.
+ * Splits the transition between two layouts into waves of moves, best moves first. Every replica must fit on its target before it leaves its source. If capacity or the budget runs out, the plan ends after the wave with the best objective value. Single use; not thread-safe.
  */
 final class Waves {
     private final Objective objective;
     private final IntFunction<ClusterName> names;
     private final Budget budget;
 
-    /** With what moves cost. */
+    /**
+ * The layout after the moves planned so far. Its value includes move costs.
+ */
     private final Layout layout;
 
     private final List<Transfer> open = new ArrayList<>();
 
-    /** What is to move, as far as it has not been moved yet. */
+    /**
+ * Replicas that still have to move.
+ */
     private record Transfer(int workload, int from, int to, int replicas) {}
 
     Waves(
@@ -82,7 +84,9 @@ final class Waves {
         return waves.subList(0, worth);
     }
 
-    /** What is moved keeps its old place until the wave is over. */
+    /**
+ * Plans one wave. A moved replica occupies both clusters until the wave ends.
+ */
     private List<Move> wave() {
         List<Move> wave = new ArrayList<>();
         List<Transfer> made = new ArrayList<>();

@@ -1,6 +1,5 @@
 /**
- * One objective for the whole fleet, and the search for a better placement of all its workloads
- * together. Pure: moves are proposed here, and made elsewhere.
+ * The rebalancer: a fleet-wide objective function, and a local search that improves the placement of all workloads together. This package only proposes moves; the scheduling loop executes them.
  */
 @NullMarked
 package dev.portolan.scheduler.rebalance;

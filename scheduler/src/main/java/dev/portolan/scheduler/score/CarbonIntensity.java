@@ -6,8 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Grams of carbon dioxide equivalent for a kilowatt-hour in the regions of the large clouds: yearly
- * means from cloud-carbon-footprint and GoogleCloudPlatform/region-carbon-info (Apache-2.0).
+ * The carbon intensity of electricity in AWS, Azure and GCP regions, in g CO2e/kWh. The values are yearly means from cloud-carbon-footprint and GoogleCloudPlatform/region-carbon-info (Apache-2.0).
  */
 final class CarbonIntensity {
     private static final String TABLE =
@@ -66,7 +65,9 @@ final class CarbonIntensity {
         return (provider + "/" + region).toLowerCase(Locale.ROOT);
     }
 
-    /** A provider with a colon, then its regions. */
+    /**
+ * Parses {@code provider:} headings, each followed by {@code region=value} entries.
+ */
     private static Map<String, Double> read() {
         Map<String, Double> byRegion = new HashMap<>();
         String provider = "";

@@ -7,7 +7,9 @@ import dev.portolan.scheduler.fleet.Scene;
 
 import java.util.List;
 
-/** Near the clients that the policy declares. */
+/**
+ * Prefers clusters with low latency to the clients that the policy declares.
+ */
 public final class ClientLatency implements Score {
     static final double DEFAULT_WEIGHT = 2;
 
@@ -35,10 +37,7 @@ public final class ClientLatency implements Score {
 
     @Override
     public String detail(Scene scene, int cluster) {
-        return distances(scene).print(cluster)
-                + " to "
-                + clients(scene.request()).size()
-                + " declared clients, by share";
+        return distances(scene).print(cluster) + " to " + clients(scene.request()).size() + " declared clients, weighted mean";
     }
 
     private static List<LatencyRule.Client> clients(PlacementRequest request) {

@@ -9,7 +9,9 @@ import dev.portolan.scheduler.fleet.Scene;
 
 import java.util.Locale;
 
-/** What would be left of the scarcest resource after the replicas that fit. */
+/**
+ * Prefers clusters with free capacity. The score is the percentage of the scarcest resource that stays free after placing the replicas.
+ */
 public final class FreeCapacity implements Score {
     private static final double DEFAULT_WEIGHT = 1;
     private static final double LEAST_HEFT = 0.5;
@@ -27,7 +29,9 @@ public final class FreeCapacity implements Score {
                 : request.policy().spec().scoreWeights().capacity().orElse(DEFAULT_WEIGHT);
     }
 
-    /** What takes more room from others than most do weighs more, what takes less weighs less. */
+    /**
+ * Scales the weight with the pod's relative size, because a large pod takes more capacity from other workloads.
+ */
     @Override
     public double weight(Scene scene) {
         double weight = weight(scene.request());
@@ -61,7 +65,9 @@ public final class FreeCapacity implements Score {
         return Math.min(scene.room().fits(cluster), share(scene.request()));
     }
 
-    /** The most that one cluster is to get: its part where they are divided evenly, else all. */
+    /**
+ * Returns the most replicas that one cluster is expected to get: an equal share in an even division, otherwise all.
+ */
     private static int share(PlacementRequest request) {
         PlacementPolicy.Spec policy = request.policy().spec();
         ReplicaRule rule = policy.replicas();

@@ -9,8 +9,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * What plug-ins think of the clusters, by the weights that the policy gives them. A cluster that
- * one says nothing about scores 0 with it.
+ * Combines the scores of external scheduler plugins, using the policy's weights. A cluster that a plugin omits gets 0 from that plugin.
  */
 public final class PluginScore implements Score {
     @Override
@@ -61,14 +60,10 @@ public final class PluginScore implements Score {
                                 + " "
                                 + opinion.of(scene.member(cluster).name())
                                         .map(one -> String.format(Locale.ROOT, "%.0f", one.score()))
-                                        .orElse("says nothing")
+                                        .orElse("gave no score")
                                 + (opinion.fault().isEmpty()
                                         ? ""
-                                        : " (of "
-                                                + opinion.at()
-                                                + ", no newer answer: "
-                                                + opinion.fault()
-                                                + ")"))
+                                        : " (cached at " + opinion.at() + ", refresh failed: " + opinion.fault() + ")"))
                 .collect(Collectors.joining(", "));
     }
 }

@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A number that each cluster has and that is the better the smaller it is: a price, or what it
- * costs the climate. The least of all scores 100, twice of it 50. A cluster of which nobody knows
- * it counts as the worst that is known. Says nothing unless a policy gives it a weight.
+ * Prefers clusters with a low price or carbon intensity. The lowest rate scores 100, and twice that rate scores 50. An unknown rate counts as the worst known one. Disabled unless the policy gives it a weight.
  */
 public final class Rate implements Score {
     private static final double BEST = 100;
@@ -33,16 +31,20 @@ public final class Rate implements Score {
         this.rate = rate;
     }
 
-    /** What a core costs there for an hour. */
+    /**
+ * Returns the scorer for the price per core-hour.
+ */
     public static Score cost() {
         return new Rate(
                 "cost",
-                "for a core for an hour",
+                "per core-hour",
                 ScoreWeights::cost,
                 member -> member.spec().costPerCoreHour());
     }
 
-    /** How much carbon dioxide the power there stands for. */
+    /**
+ * Returns the scorer for the carbon intensity of a cluster's electricity.
+ */
     public static Score carbon() {
         return new Rate(
                 "carbon",
@@ -89,7 +91,7 @@ public final class Rate implements Score {
     public String detail(Scene scene, int cluster) {
         return rate.apply(scene.member(cluster))
                 .map(known -> String.format(Locale.ROOT, "%s %s", plain(known), unit))
-                .orElse("unknown, counts as the worst that is known");
+                .orElse("unknown, treated as the worst known value");
     }
 
     private static String plain(double number) {

@@ -3,26 +3,33 @@ package dev.portolan.scheduler.score;
 import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.scheduler.fleet.Scene;
 
-/** A soft preference. Pure; asked once in every decision in which it counts. */
+/**
+ * A soft scheduling preference, like a kube-scheduler score plugin. A scorer runs once per decision if its weight is positive. Implementations are pure.
+ */
 public interface Score {
     String name();
 
-    /** How much it counts for this request; 0 where it has nothing to say. */
+    /**
+ * Returns the scorer's weight for a request, or 0 if it does not apply.
+ */
     double weight(PlacementRequest request);
 
-    /** The same beside the others that there are. */
+    /**
+ * Returns the weight, adjusted for the other workloads in the fleet.
+ */
     default double weight(Scene scene) {
         return weight(scene.request());
     }
 
     /**
-     * What clusters are worth, from 0, worst, to 100, best.
-     *
-     * @param clusters those that the filters leave, rising
-     * @return a value for each of them, in their order
-     */
+ * Scores clusters from 0 (worst) to 100 (best).
+ * @param clusters the indexes of the clusters that passed the filters, ascending
+ * @return one score per cluster, in the same order
+ */
     double[] values(Scene scene, int[] clusters);
 
-    /** The measured number behind a cluster's value, with its unit. */
+    /**
+ * Describes the measurement behind a cluster's score, with its unit.
+ */
     String detail(Scene scene, int cluster);
 }

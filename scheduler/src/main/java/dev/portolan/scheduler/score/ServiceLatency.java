@@ -15,10 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Near the services that the workload calls and near those that call it: the mean of the scores of
- * the round trip to each called service's nearest replica and, for each service that it stands
- * behind, of the mean round trip from its callers' replicas. What runs nowhere yet says nothing,
- * for any cluster alike.
+ * Prefers clusters near the services that a workload calls, and near its callers. A called service is scored by the latency to its nearest replica; a provided service by the mean latency from its callers. The result is the mean of these scores. Services and callers that do not run yet are ignored.
  */
 public final class ServiceLatency implements Score {
     private static final double NOTHING_KNOWN = 50;
@@ -64,13 +61,13 @@ public final class ServiceLatency implements Score {
                             + leg.service().name());
         }
         return parts.isEmpty()
-                ? "nothing that it calls or serves runs yet"
+                ? "none of its dependencies or callers is running yet"
                 : String.join(", ", parts);
     }
 
     /**
-     * @param isCalled whether the workload calls the service, else it stands behind it
-     */
+ * @param isCalled true if the workload calls the service, false if it provides it
+ */
     private record Leg(ServiceRef service, boolean isCalled, Distances distances) {}
 
     private static List<Leg> legs(Scene scene) {
@@ -96,7 +93,9 @@ public final class ServiceLatency implements Score {
         return replicas.values().stream().anyMatch(count -> count > 0);
     }
 
-    /** From each cluster to the nearest of a service's replicas. */
+    /**
+ * Returns the latency from each cluster to a service's nearest replica.
+ */
     private static Distances toNearest(Fleet fleet, Map<ClusterName, Integer> replicas) {
         double[] nearest = new double[fleet.size()];
         Arrays.fill(nearest, Double.NaN);
@@ -111,7 +110,9 @@ public final class ServiceLatency implements Score {
         return distances;
     }
 
-    /** The mean round trip from replicas to each cluster. */
+    /**
+ * Returns the mean latency from the replicas to each cluster.
+ */
     private static Distances fromAll(Fleet fleet, Map<ClusterName, Integer> replicas) {
         Distances distances = new Distances(fleet.size());
         double[] unknown = new double[fleet.size()];

@@ -4,9 +4,7 @@ import dev.portolan.model.placement.PlacementRequest;
 import dev.portolan.scheduler.fleet.Scene;
 
 /**
- * What is well placed stays: clusters that hold replicas are preferred, so that a move needs a gain
- * in the other scores of more than this weight. With the default weights that is a quarter of the
- * latency score.
+ * Prefers the clusters that already have the workload, so that it moves only for a clear gain in other scores. With the default weights, a move must gain more than 25 latency points.
  */
 public final class Stability implements Score {
     private static final double DEFAULT_WEIGHT = 0.5;
@@ -36,6 +34,6 @@ public final class Stability implements Score {
     public String detail(Scene scene, int cluster) {
         return scene.isAt(cluster)
                 ? "holds " + scene.current(cluster) + " replicas"
-                : "holds none so far";
+                : "holds no replicas";
     }
 }

@@ -10,8 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Where the workload's data is: 100 at the primary; at a replica 100 · 2^(−lag ÷ RPO), half of that
- * while it is not verified; 0 where there is no copy.
+ * Prefers clusters with a fresh copy of the workload's volumes. The primary scores 100. A replica scores 100 · 2^(−lag ÷ RPO), halved while it is unverified. A cluster without a copy scores 0.
  */
 public final class StorageAffinity implements Score {
     private static final double DEFAULT_WEIGHT = 2;
@@ -55,7 +54,7 @@ public final class StorageAffinity implements Score {
                                 ? "primary of its volumes"
                                 : String.format(
                                         Locale.ROOT,
-                                        "replica %s behind, aim %.1f s, %s",
+                                        "replica %s behind, RPO %.1f s, %s",
                                         place.lag()
                                                 .map(lag ->
                                                         String.format(

@@ -11,9 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The preferred terms of the policy's {@code workloadAffinity} and {@code workloadAntiAffinity}:
- * how much of their weight a cluster meets. A term of weight 100 counts as much as latency does
- * where a policy says nothing of it.
+ * Scores a cluster by the weighted fraction of preferred {@code workloadAffinity} and {@code workloadAntiAffinity} terms that it satisfies. A term of weight 100 counts as much as latency does by default.
  */
 public final class WorkloadPreference implements Score {
     @Override
@@ -67,8 +65,8 @@ public final class WorkloadPreference implements Score {
     }
 
     /**
-     * @param together whether it is better to be with the others than away from them
-     */
+ * @param together true for affinity, false for anti-affinity
+ */
     private record Wish(WorkloadAffinity.Preference preference, boolean together) {
         int weight() {
             return preference.weight();

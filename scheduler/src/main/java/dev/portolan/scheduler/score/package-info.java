@@ -1,6 +1,5 @@
 /**
- * Soft preferences: how well a cluster suits a workload, each from 0 to 100 with the measured
- * number behind it.
+ * Soft scheduling preferences. Each scorer rates clusters from 0 to 100 and reports the measurement behind the score.
  */
 @NullMarked
 package dev.portolan.scheduler.score;

@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Cases of another scheduler's division, from shared/spec/cases/division-cases.json. Not run are
- * those on which we differ on purpose: we place what fits where it refuses the whole, and we pack
- * where it shares out in proportion; tiers of clusters are not there yet.
+ * Runs another scheduler's division cases from {@code shared/spec/cases/division-cases.json}.
+ * 
+ * <p>Skips the deliberate differences: Portolan places partially where upstream fails, and packs where upstream divides proportionally. Also skips overflow between cluster tiers, which a division strategy does not handle.
  */
 final class DivisionConformanceTest {
     private static final Set<String> STRATEGIES =
@@ -30,7 +30,7 @@ final class DivisionConformanceTest {
     @TestFactory
     Stream<DynamicTest> dividesAsTheCasesSay() throws IOException {
         Path file = caseFile();
-        Assumptions.assumeTrue(file != null, "shared/spec/cases/division-cases.json is not here");
+        Assumptions.assumeTrue(file != null, "shared/spec/cases/division-cases.json is missing");
         List<JsonNode> cases = new ArrayList<>();
         Json.mapper().readTree(file.toFile()).path("cases").forEach(cases::add);
         return cases.stream()

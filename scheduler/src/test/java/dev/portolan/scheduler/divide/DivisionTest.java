@@ -139,7 +139,7 @@ final class DivisionTest {
                 for (int i = 0; i < before.length; i++) {
                     assertThat(again[i]).as("unchanged %s", held).isEqualTo(held.get(i).current());
                     assertThat(more[i])
-                            .as("more over %s", held)
+                            .as("scaled up from %s", held)
                             .isGreaterThanOrEqualTo(held.get(i).current());
                 }
             }

@@ -25,7 +25,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What each filter says of one cluster, and in which words. */
+/**
+ * Table-driven tests of each filter's result and message for one cluster.
+ */
 final class FilterTableTest {
     static Stream<Arguments> cases() {
         return Stream.of(
@@ -66,14 +68,13 @@ final class FilterTableTest {
                         aCluster("fra").notReadySince(SINCE),
                         plain().under(aPolicy("p").tolerating(Taint.UNREACHABLE)),
                         Ruling.STAYS,
-                        "fra has not been ready since 2026-01-01T00:00:00Z; what is there stays"),
+                        "fra has not been ready since 2026-01-01T00:00:00Z; existing replicas stay"),
                 row(
                         new PrimaryFilter(),
                         aCluster("fra"),
                         plain().withPrimaryOn("lon").under(aPolicy("p")),
                         Ruling.BARRED,
-                        "its protected volumes have their primary on lon, and only there may they"
-                                + " be written"),
+                        "its protected volumes are writable only at their primary on lon"),
                 row(
                         new ApiFilter(),
                         aCluster("fra").withoutApi("apps/v1/Deployment"),
@@ -105,8 +106,7 @@ final class FilterTableTest {
                         aCluster("fra").at(90, "lon"),
                         plain().under(aPolicy("p").withClientsAt("lon", 1).within(50)),
                         Ruling.LEAVES,
-                        "fra is 90.0 ms from the clients, share by share; PlacementPolicy shop/p"
-                                + " allows 50.0 ms"),
+                        "fra is 90.0 ms from the clients (weighted mean); PlacementPolicy shop/p allows 50.0 ms"),
                 row(
                         new LatencyFilter(),
                         aCluster("fra"),

@@ -28,8 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What (anti-)affinity to other workloads says of three clusters, Dublin and London in the west and
- * Frankfurt, and in which words of Frankfurt.
+ * Table-driven tests of the workload affinity and anti-affinity filters. {@code dub} and {@code lon} share a region; {@code dub} and {@code fra} share a provider. Each row gives all three results and the message for {@code fra}.
  */
 final class NeighbourTableTest {
     private static final String DRAINED = "drained";
@@ -58,130 +57,126 @@ final class NeighbourTableTest {
     static Stream<Arguments> affinity() {
         return Stream.of(
                 row(
-                        "only where the other runs",
+                        "allows only the matching workload's cluster",
                         fleet().running("db", "lon"),
                         web(),
                         policy().with("db", "cluster"),
-                        "dub leaves, fra leaves, lon admits",
+                        "dub evict, fra evict, lon allow",
                         "no workload with app=db runs on fra, as PlacementPolicy shop/p requires;"
                                 + " deployment/db runs on lon"),
                 row(
-                        "in the whole region where the other runs",
+                        "allows the matching workload's whole region",
                         fleet().running("db", "lon"),
                         web(),
                         policy().with("db", "region"),
-                        "dub admits, fra leaves, lon admits",
+                        "dub allow, fra evict, lon allow",
                         "no workload with app=db runs in the same region as fra, as PlacementPolicy"
                                 + " shop/p requires; deployment/db runs on lon"),
                 row(
-                        "waits for what runs nowhere, and what runs stays",
+                        "waits for a missing workload and keeps running replicas",
                         fleet(),
                         web().placedOn("fra", 1),
                         policy().with("db", "cluster"),
-                        "dub stays, fra stays, lon stays",
-                        "waits for a workload with app=db, of which none runs anywhere"),
+                        "dub keep_only, fra keep_only, lon keep_only",
+                        "waits for a workload with app=db, but none is running"),
                 row(
-                        "the first of those that are to be together goes anywhere",
+                        "the first workload that matches its own term may go anywhere",
                         fleet(),
                         web(),
                         policy().with("web", "cluster"),
-                        "dub admits, fra admits, lon admits",
+                        "dub allow, fra allow, lon allow",
                         ""),
                 row(
                         "each of two terms must hold",
                         fleet().running("db", "lon").running("cache", "lon", "fra"),
                         web(),
                         policy().with("cache", "cluster").with("db", "cluster"),
-                        "dub leaves, fra leaves, lon admits",
+                        "dub evict, fra evict, lon allow",
                         "no workload with app=db runs on fra, as PlacementPolicy shop/p requires;"
                                 + " deployment/db runs on lon"),
                 row(
-                        "nobody follows those who must follow him",
+                        "does not follow a workload that must follow this one",
                         fleet().running("db", "PlacementPolicy shop/db", true, List.of(), "lon"),
                         web().placedOn("fra", 1),
                         policy().with("db", "cluster"),
-                        "dub stays, fra stays, lon admits",
+                        "dub keep_only, fra keep_only, lon allow",
                         "no workload with app=db runs on fra, as PlacementPolicy shop/p requires;"
                                 + " deployment/db runs on lon"),
                 row(
-                        "what the other is about to leave does not bind",
+                        "ignores a cluster that the matching workload must leave",
                         drained("fra").running("db", "fra"),
                         web().placedOn("fra", 1),
                         policy().with("db", "cluster"),
-                        "dub stays, fra leaves, lon stays",
+                        "dub keep_only, fra evict, lon keep_only",
                         "fra has the taint drained:NoExecute, which PlacementPolicy shop/p does"
                                 + " not tolerate"),
                 row(
-                        "in a region that is not lost as a whole it does",
+                        "stays in a region that is only partly drained",
                         drained("dub").running("db", "dub"),
                         web().placedOn("dub", 1),
                         policy().with("db", "region"),
-                        "dub leaves, fra leaves, lon admits",
+                        "dub evict, fra evict, lon allow",
                         "no workload with app=db runs in the same region as fra, as PlacementPolicy"
                                 + " shop/p requires; deployment/db runs on dub"),
                 row(
-                        "a policy's workloads leave together the clusters that it gives up",
+                        "workloads of one policy leave a deselected cluster together",
                         fleet().running("web", "PlacementPolicy shop/p", true, List.of(), "fra"),
                         aDeployment("web").placedOn("fra", 1),
                         policy().with("web", "cluster").onClusters("dub", "lon"),
-                        "dub admits, fra leaves, lon admits",
+                        "dub allow, fra evict, lon allow",
                         "PlacementPolicy shop/p names only [dub, lon]"),
                 row(
-                        "where another policy keeps them they stay bound",
+                        "stays bound to a workload that another policy keeps in place",
                         fleet().running("web", "PlacementPolicy shop/q", false, List.of(), "fra"),
                         aDeployment("web"),
                         policy().with("web", "cluster").onClusters("dub", "lon"),
-                        "dub leaves, fra leaves, lon leaves",
+                        "dub evict, fra evict, lon evict",
                         "PlacementPolicy shop/p names only [dub, lon]"),
                 row(
-                        "an object without pods is with everybody",
+                        "affinity does not apply to an object without pods",
                         fleet(),
                         aConfigMap("settings"),
                         policy().with("db", "cluster"),
-                        "dub admits, fra admits, lon admits",
+                        "dub allow, fra allow, lon allow",
                         ""));
     }
 
     static Stream<Arguments> antiAffinity() {
         return Stream.of(
                 row(
-                        "not where the other runs",
+                        "rejects the matching workload's cluster",
                         fleet().running("batch", "fra"),
                         web(),
                         policy().without("batch", "cluster"),
-                        "dub admits, fra leaves, lon admits",
-                        "deployment/batch runs on fra, which PlacementPolicy shop/p keeps it away"
-                                + " from"),
+                        "dub allow, fra evict, lon allow",
+                        "deployment/batch runs on fra, which violates the anti-affinity of PlacementPolicy shop/p"),
                 row(
-                        "nor anywhere at the same provider",
+                        "rejects the matching workload's whole provider",
                         fleet().running("batch", "dub"),
                         web(),
                         policy().without("batch", "provider"),
-                        "dub leaves, fra leaves, lon admits",
-                        "deployment/batch runs on dub, in the same provider as fra, which"
-                                + " PlacementPolicy shop/p keeps it away from"),
+                        "dub evict, fra evict, lon allow",
+                        "deployment/batch runs on dub, in the same provider as fra, which violates the anti-affinity of PlacementPolicy shop/p"),
                 row(
-                        "not where one runs whose policy wants to be without it; what is there"
-                                + " stays",
+                        "another workload's anti-affinity blocks only new replicas",
                         fleet().repelling("bank", "cluster", "fra"),
                         web().placedOn("fra", 1),
                         policy(),
-                        "dub admits, fra stays, lon admits",
-                        "deployment/bank runs on fra, and PlacementPolicy shop/bank keeps this"
-                                + " workload away"),
+                        "dub allow, fra keep_only, lon allow",
+                        "deployment/bank runs on fra, and the anti-affinity of PlacementPolicy shop/bank excludes this workload"),
                 row(
-                        "others do not matter",
+                        "ignores workloads that do not match",
                         fleet().running("db", "fra"),
                         web(),
                         policy().without("batch", "cluster"),
-                        "dub admits, fra admits, lon admits",
+                        "dub allow, fra allow, lon allow",
                         ""),
                 row(
-                        "an object without pods keeps away from nobody",
+                        "anti-affinity does not apply to an object without pods",
                         fleet().running("batch", "fra"),
                         aConfigMap("settings"),
                         policy().without("batch", "cluster"),
-                        "dub admits, fra admits, lon admits",
+                        "dub allow, fra allow, lon allow",
                         ""));
     }
 

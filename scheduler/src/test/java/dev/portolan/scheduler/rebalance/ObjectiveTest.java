@@ -38,7 +38,7 @@ class ObjectiveTest {
                             aCluster("d").in("own", "south"))
                     .build();
 
-    @ParameterizedTest(name = "{0}: {2} breaks by {3}")
+    @ParameterizedTest(name = "{0}: {2} has {3} violations")
     @MethodSource
     void rulesAreBrokenByWhatWouldHaveToChange(
             String rule, PolicyFixture policy, String shares, long broken) {
@@ -104,8 +104,8 @@ class ObjectiveTest {
                         .under(packed().withClientsAt("a", 100));
         Objective objective = objective(fleet, request);
 
-        // 50 ms lose half of a score that counts twice. On 16 cores the first replica finds the
-        // cluster empty and leaves a quarter, the second a half: 12.5 + 37.5 on the way.
+        // 50 ms halves the latency score, whose weight is 2. On 16 cores the replicas raise
+        // utilization from 0 to 25% and then to 50%, which costs 12.5 + 37.5.
         double near = objective.value(new int[][] {{2, 0}}).cost();
         double far = objective.value(new int[][] {{0, 2}}).cost();
 

@@ -112,7 +112,6 @@ class RebalancerTest {
                         "a budget of 0 replicas in 1 waves allows no move; both must be 1 or more");
     }
 
-    /** Whatever the fleet: never worse, never too full on the way, and the same for the same. */
     @Test
     void proposalsHoldOverRandomFleets() {
         for (long seed = 1; seed <= 40; seed++) {
@@ -151,7 +150,9 @@ class RebalancerTest {
         }
     }
 
-    /** While a wave is under way, what moves holds both places. */
+    /**
+ * During a wave, a moving replica occupies both its source and its target.
+ */
     private static void checkRoom(long seed, List<PlacementRequest> requests, Proposal proposal) {
         Map<String, ResourceVector> used = new HashMap<>();
         Map<String, ResourceVector> each = new HashMap<>();

@@ -22,7 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.stream.Stream;
 
-/** The cache runs in Frankfurt, the batch job in London; Dublin is in London's region. */
+/**
+ * Tests of preferred workload affinity. {@code cache} runs on {@code fra} and {@code batch} on {@code lon}; {@code dub} shares a region with {@code lon}.
+ */
 final class WorkloadPreferenceTest {
     private final Score score = new WorkloadPreference();
 

@@ -18,8 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The objects of a member as controllers see them. Immutable. Types may be of slightly different
- * moments; writes are tied to the revision that was seen, so that an outdated view changes nothing.
+ * An immutable snapshot of a simulated member's objects, the input of its controllers. Resource types may be listed at slightly different revisions. Updates are conditional on the revision read, so a stale snapshot overwrites nothing.
  */
 final class ClusterSnapshot {
     private final Revision revision;
@@ -33,7 +32,9 @@ final class ClusterSnapshot {
         this.byOwner = Owners.index(objects.values());
     }
 
-    /** What {@code store} holds now, or a little later than {@link #revision()}. */
+    /**
+ * Lists all objects in the store, at {@link #revision()} or slightly later.
+ */
     static ClusterSnapshot of(ResourceStore store) {
         Revision revision = store.revision();
         Map<ResourceType, SortedMap<ResourceKey, StoredObject>> objects = new HashMap<>();
@@ -47,7 +48,9 @@ final class ClusterSnapshot {
         return new ClusterSnapshot(revision, objects);
     }
 
-    /** Nothing that this shows is older. */
+    /**
+ * Returns the store revision at which listing began.
+ */
     Revision revision() {
         return revision;
     }
@@ -56,7 +59,9 @@ final class ClusterSnapshot {
         return objects.keySet();
     }
 
-    /** All objects of a type by key. */
+    /**
+ * Returns all objects of a type, sorted by key.
+ */
     List<StoredObject> all(ResourceType type) {
         return List.copyOf(objects.getOrDefault(type, new TreeMap<>()).values());
     }
@@ -75,12 +80,16 @@ final class ClusterSnapshot {
         return Optional.ofNullable(objects.getOrDefault(key.type(), new TreeMap<>()).get(key));
     }
 
-    /** Objects that name {@code owner} as an owner, in the order of their keys. */
+    /**
+ * Returns the objects with an owner reference to {@code owner}, sorted by key within each type.
+ */
     List<StoredObject> ownedBy(StoredObject owner) {
         return byOwner.getOrDefault(owner.content().uid(), List.of());
     }
 
-    /** Objects of one type that {@code owner} controls. */
+    /**
+ * Returns the objects of one type whose controller is {@code owner}.
+ */
     List<StoredObject> controlledBy(StoredObject owner, ResourceType type) {
         return ownedBy(owner).stream()
                 .filter(object -> object.key().type().equals(type))
@@ -88,7 +97,9 @@ final class ClusterSnapshot {
                 .toList();
     }
 
-    /** The UIDs of all objects. */
+    /**
+ * Returns the UIDs of all objects.
+ */
     Set<String> uids() {
         Set<String> uids = new HashSet<>();
         objects.values()

@@ -3,8 +3,7 @@ package dev.portolan.simulator.cluster;
 import java.time.Instant;
 
 /**
- * One of the loops that make a cluster behave: a pure function. Called again after every change
- * until it has nothing more to do, so that it may do one thing at a time.
+ * A simulated Kubernetes controller, written as a pure function. The loop calls it again after every change until it requests nothing more, so each call may make partial progress.
  */
 @FunctionalInterface
 interface Controller {

@@ -16,13 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Everything that goes on inside a member, as one step: all controllers in turn, until none has
- * anything more to do at this time. For one thread at a time; the time comes from outside.
+ * The controller manager of a simulated member cluster: runs all controllers in turn and executes their effects until the state converges. The caller supplies the time. Not thread-safe.
  */
 public final class ControllerLoop {
     /**
-     * A change runs through a handful of controllers; more rounds than this go on in the next step.
-     */
+ * A change normally converges in a few rounds. Work beyond this limit continues in the next step.
+ */
     private static final int MAX_ROUNDS = 64;
 
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -38,9 +37,9 @@ public final class ControllerLoop {
     private boolean retry;
 
     /**
-     * @param paths where the volumes lie
-     * @param outsidePrefix the first three numbers of the addresses of load balancers
-     */
+ * @param paths the location of the volumes
+ * @param outsidePrefix the first three octets of load balancer addresses
+ */
     public ControllerLoop(
             MemberPlan plan,
             ResourceStore store,
@@ -68,10 +67,9 @@ public final class ControllerLoop {
     }
 
     /**
-     * Brings the member to rest as far as it can be at {@code now}.
-     *
-     * @return when it has something to do next, unless something changes before
-     */
+ * Runs the controllers until nothing is left to do at {@code now}.
+ * @return the time of the next scheduled work, if any
+ */
     public Optional<Instant> step(Instant now) {
         boolean due = wakeAt.isPresent() && !now.isBefore(wakeAt.get());
         if (!due && settled.equals(Optional.of(store.revision()))) {
@@ -84,12 +82,16 @@ public final class ControllerLoop {
         return settled.isPresent() ? wakeAt : Optional.of(now);
     }
 
-    /** Writes what the member's machines know when they come back after they lost power. */
+    /**
+ * Marks all running pods as restarting, as after a power loss.
+ */
     public void afterPowerLoss(Instant now) {
         Kubelet.afterPowerLoss(ClusterSnapshot.of(store), now).forEach(this::write);
     }
 
-    /** One round: each controller sees what those before it did. */
+    /**
+ * Runs each controller once. Each sees the writes of the previous ones.
+ */
     private void round(Instant now) {
         Revision before = store.revision();
         boolean changed = false;
@@ -126,7 +128,7 @@ public final class ControllerLoop {
                         controller.getClass().getSimpleName(),
                         effect,
                         e);
-                // What follows relies on it: all of it is tried again.
+                // Later effects depend on this one, so skip them and retry all.
                 retry = true;
                 return changed;
             }
@@ -148,7 +150,9 @@ public final class ControllerLoop {
         return false;
     }
 
-    /** Whether it took effect. A write that lost is decided anew from what is there now. */
+    /**
+ * Returns true if the write succeeded. After a conflict, the next round decides from fresh state.
+ */
     private boolean write(Write write) {
         try {
             return store.write(write) instanceof WriteOutcome.Written;

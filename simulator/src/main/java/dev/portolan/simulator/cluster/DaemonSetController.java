@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Keeps one pod of a DaemonSet on every node that its template's selector and affinity allow. */
+/**
+ * The simulated DaemonSet controller: runs one pod on every node that matches the template's node selector and affinity.
+ */
 final class DaemonSetController implements Controller {
     private static final String HASH_LABEL = "controller-revision-hash";
 

@@ -15,9 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Carries a Deployment out by one ReplicaSet for each of its templates: the newest grows within
- * {@code maxSurge}, the others shrink within {@code maxUnavailable}; with {@code Recreate} the
- * others go first.
+ * The simulated Deployment controller: keeps one ReplicaSet per pod template. A rolling update scales the newest up within {@code maxSurge} and the others down within {@code maxUnavailable}. {@code Recreate} scales the others down first.
  */
 final class DeploymentController implements Controller {
     private static final String HASH_LABEL = "pod-template-hash";
@@ -93,7 +91,9 @@ final class DeploymentController implements Controller {
         return Drafts.changeSpec(set, root -> root.withObject("/spec").put("replicas", size));
     }
 
-    /** Removes the oldest of those that have no pods left. */
+    /**
+ * Deletes the oldest empty ReplicaSets beyond {@code revisionHistoryLimit}.
+ */
     private static void forget(StoredObject deployment, List<StoredObject> old, Step.Builder step) {
         int limit = deployment.content().at("spec", "revisionHistoryLimit").asInt(HISTORY_LIMIT);
         List<StoredObject> idle =
@@ -181,7 +181,9 @@ final class DeploymentController implements Controller {
                 .orElse(0);
     }
 
-    /** The sizes that the ReplicaSets of a Deployment are to have next. */
+    /**
+ * The next replica counts of a Deployment's ReplicaSets.
+ */
     private record Rollout(int newest, Map<StoredObject, Integer> old) {
         static Rollout of(StoredObject deployment, StoredObject newest, List<StoredObject> old) {
             int desired = Replicas.desired(deployment);
@@ -219,7 +221,9 @@ final class DeploymentController implements Controller {
             return sizes;
         }
 
-        /** Ready pods less those that are asked to go already. */
+        /**
+ * Returns the number of ready pods, excluding those that a pending scale-down will remove.
+ */
         private static int staying(StoredObject set) {
             return Math.min(Replicas.desired(set), Replicas.status(set, "readyReplicas"));
         }

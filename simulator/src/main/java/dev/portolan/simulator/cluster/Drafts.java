@@ -20,8 +20,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Drafts of objects and of changes to them, with the metadata that an API server would give. Names
- * and UIDs follow from what is known, so that equal input gives equal output.
+ * Builds the objects and store writes of the simulated controllers, with the metadata that an API server would add. Names and UIDs are derived from the input, so the results are deterministic.
  */
 final class Drafts {
     private static final String NAME_ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
@@ -29,7 +28,9 @@ final class Drafts {
 
     private Drafts() {}
 
-    /** A new object with its metadata; the caller adds the rest. */
+    /**
+ * Returns a new object with only its type and metadata set.
+ */
     static ObjectNode object(
             String apiVersion, String kind, Namespace namespace, String name, Instant now) {
         ObjectNode object = Json.mapper().createObjectNode();
@@ -46,7 +47,9 @@ final class Drafts {
         return object;
     }
 
-    /** Makes {@code owner} the controller of a draft. */
+    /**
+ * Adds a controller owner reference to {@code owner}.
+ */
     static void own(ObjectNode draft, StoredObject owner) {
         draft.withObject("/metadata")
                 .withArray("ownerReferences")
@@ -59,7 +62,9 @@ final class Drafts {
                 .put("blockOwnerDeletion", true);
     }
 
-    /** A pod after a template, controlled by {@code owner}. */
+    /**
+ * Returns a pending pod built from the template of {@code owner}, which controls it.
+ */
     static ObjectNode pod(StoredObject owner, String name, Instant now) {
         ObjectNode pod = object("v1", "Pod", owner.key().namespace(), name, now);
         JsonNode template = owner.content().at("spec", "template");
@@ -80,7 +85,9 @@ final class Drafts {
         return Write.create(new ResourceKey(type, content.namespace(), content.name()), content);
     }
 
-    /** A change of anything but the spec; nothing where {@code change} changes nothing. */
+    /**
+ * Returns an update that leaves {@code metadata.generation} unchanged, or empty if the edit is a no-op.
+ */
     static Optional<Write> change(StoredObject object, Consumer<ObjectNode> change) {
         Document changed = object.content().edit(change);
         return changed.equals(object.content())
@@ -88,7 +95,9 @@ final class Drafts {
                 : Optional.of(Write.update(object.key(), changed, object.revision()));
     }
 
-    /** A change of the spec, which raises the generation; nothing where it changes nothing. */
+    /**
+ * Returns an update that increments {@code metadata.generation}, or empty if the edit is a no-op.
+ */
     static Optional<Write> changeSpec(StoredObject object, Consumer<ObjectNode> change) {
         Document changed = object.content().edit(change);
         if (changed.equals(object.content())) {
@@ -103,7 +112,9 @@ final class Drafts {
                         object.revision()));
     }
 
-    /** Removes an object, or only marks it where finalizers or a grace period ask for that. */
+    /**
+ * Returns the write that deletes an object. Pods and objects with finalizers only get a deletion timestamp; the result is empty if they already have one.
+ */
     static Optional<Write> delete(StoredObject object, Instant now) {
         boolean lingers =
                 !object.content().items("metadata", "finalizers").isEmpty()
@@ -125,7 +136,9 @@ final class Drafts {
         return object.content().has("metadata", "deletionTimestamp");
     }
 
-    /** A name that does not collide with others of the same seed and number. */
+    /**
+ * Returns a five-character suffix in the style of {@code generateName}, derived from the seed.
+ */
     static String suffix(String seed) {
         var hash = new StringBuilder();
         long rest = Integer.toUnsignedLong(mixed(seed));
@@ -136,13 +149,17 @@ final class Drafts {
         return hash.toString();
     }
 
-    /** The hash of a template, as it stands in names and labels. */
+    /**
+ * Returns the hash of a pod template, for use in names and labels.
+ */
     static String hash(JsonNode template) {
         String text = template.toString();
         return suffix(text) + suffix(text + text.length());
     }
 
-    /** As Kubernetes writes times: whole seconds. */
+    /**
+ * Formats a time as Kubernetes does, in whole seconds.
+ */
     static String time(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString();
     }

@@ -3,23 +3,37 @@ package dev.portolan.simulator.cluster;
 import dev.portolan.model.resource.Namespace;
 import dev.portolan.model.resource.Write;
 
-/** What a controller wants done. The loop does the effects of one step in order. */
+/**
+ * A side effect requested by a simulated controller. {@link ControllerLoop} executes effects in order.
+ */
 sealed interface Effect {
-    /** A write that may lose against somebody else's; the next step sees what is there then. */
+    /**
+ * Writes to the store. After a conflict, the controller decides again from fresh state.
+ */
     record Put(Write write) implements Effect {}
 
-    /** The folder of a claim is to exist; bytes that are there stay. */
+    /**
+ * Creates a claim's directory, and keeps any existing content.
+ */
     record MakeFolder(Namespace namespace, String claim) implements Effect {}
 
-    /** The folder of a claim is to be gone. */
+    /**
+ * Deletes a claim's directory.
+ */
     record DropFolder(Namespace namespace, String claim) implements Effect {}
 
-    /** The folder of a snapshot is to hold what the folder of a claim holds now. */
+    /**
+ * Copies a claim's directory to a snapshot's directory.
+ */
     record CutSnapshot(Namespace namespace, String claim, String snapshot) implements Effect {}
 
-    /** The folder of a new claim is to hold what a snapshot holds. */
+    /**
+ * Fills a new claim's directory from a snapshot.
+ */
     record RestoreSnapshot(Namespace namespace, String snapshot, String claim) implements Effect {}
 
-    /** The folder of a snapshot is to be gone. */
+    /**
+ * Deletes a snapshot's directory.
+ */
     record DropSnapshot(Namespace namespace, String snapshot) implements Effect {}
 }

@@ -18,8 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps the EndpointSlices of every Service with a selector: its pods that have an address, each
- * ready, serving or terminating, at most 100 in a slice. Slices of others are left alone.
+ * The simulated EndpointSlice controller. For each Service with a selector, publishes the matching pods that have an IP, with their ready, serving and terminating conditions. Leaves slices of other managers unchanged.
  */
 final class EndpointSliceController implements Controller {
     static final String SERVICE_LABEL = "kubernetes.io/service-name";
@@ -150,8 +149,8 @@ final class EndpointSliceController implements Controller {
     }
 
     /**
-     * Resolves the target of a Service's port; a name is looked up in the first pod that has it.
-     */
+ * Adds a Service port with its target resolved. A named target is looked up in the first pod that declares it.
+ */
     private static void port(JsonNode port, List<StoredObject> pods, ArrayNode ports) {
         JsonNode target = port.path("targetPort");
         Optional<Integer> number =

@@ -10,7 +10,9 @@ import dev.portolan.model.resource.Write;
 import java.util.Iterator;
 import java.util.Optional;
 
-/** What keeps an object that is deleted until somebody has done what they must. */
+/**
+ * Reads and edits {@code metadata.finalizers} for the simulated controllers.
+ */
 final class Finalizers {
     static final String FOREGROUND = "foregroundDeletion";
     static final String ORPHAN = "orphan";
@@ -32,7 +34,9 @@ final class Finalizers {
         finalizers.add(finalizer);
     }
 
-    /** Takes a finalizer away, and with the last one an object that is deleted. */
+    /**
+ * Returns the write that removes a finalizer. Removing the last one from a terminating object deletes the object.
+ */
     static Optional<Write> remove(StoredObject object, String finalizer) {
         boolean last =
                 object.content().items("metadata", "finalizers").stream()

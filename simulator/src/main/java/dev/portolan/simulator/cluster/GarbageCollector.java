@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Removes what nobody owns any more: objects all of whose owners have gone. An owner that is
- * deleted in the foreground waits for its dependents; with {@code orphan} it leaves them without an
- * owner.
+ * The garbage collector of a simulated member: deletes objects whose owners no longer exist. Foreground deletion waits for the dependents; orphan deletion removes their owner references.
  */
 final class GarbageCollector implements Controller {
     @Override

@@ -8,7 +8,9 @@ import dev.portolan.model.resource.StoredObject;
 import java.time.Instant;
 import java.util.List;
 
-/** Starts the pods of a Job, as many at once as it allows, until enough of them have succeeded. */
+/**
+ * The simulated Job controller: runs up to {@code parallelism} pods until {@code completions} have succeeded.
+ */
 final class JobController implements Controller {
     @Override
     public Step step(ClusterSnapshot snapshot, Instant now) {

@@ -12,22 +12,27 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A running pod that writes a journal into one of its volumes, as its annotation asks.
- *
- * @param uid of the pod
- * @param claim behind the volume
- * @param interval between lines
+ * A running simulated pod that is annotated to append a journal to one of its volumes, as a database would.
+ * @param uid the pod's UID
+ * @param claim the claim that backs the volume
+ * @param interval the time between lines
  */
 public record JournalingPod(String uid, Namespace namespace, String claim, Duration interval) {
-    /** Names the volume, or the claim template, that the journal lies in. */
+    /**
+ * The annotation that names the volume or claim template to write to.
+ */
     public static final String VOLUME = "simulator.portolan.dev/journal";
 
-    /** Milliseconds between lines; {@link #DEFAULT_INTERVAL} where it is absent. */
+    /**
+ * The annotation that sets the milliseconds between lines. The default is {@link #DEFAULT_INTERVAL}.
+ */
     public static final String INTERVAL = "simulator.portolan.dev/journal-interval-ms";
 
     static final Duration DEFAULT_INTERVAL = Duration.ofMillis(50);
 
-    /** All of a member at this moment. */
+    /**
+ * Returns all journaling pods in a member's store.
+ */
     public static List<JournalingPod> in(ResourceStore store) {
         return store.list(ResourceType.PODS, Namespace.NONE, ReadLevel.LOCAL).items().stream()
                 .filter(pod -> Pods.isRunning(pod) && Pods.isActive(pod))

@@ -22,18 +22,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The kubelets of all nodes: a pod that is bound starts once its claims are bound and its start
- * delay is over; it gets an address and is ready, unless it is told not to be. A pod that is asked
- * to go is removed after its stop delay. A pod that does not restart ends well after its run time.
+ * Simulates the kubelets of all nodes. A scheduled pod starts once its claims are bound and its start delay has elapsed; it then gets an IP and becomes ready. A terminating pod is removed after the stop delay. A pod whose restart policy is not {@code Always} succeeds after its run time.
  */
 final class Kubelet implements Controller {
     /** Overrides the start delay, in milliseconds. */
     static final String START_DELAY = "simulator.portolan.dev/start-delay-ms";
 
-    /** Overrides the run time of a pod that ends, in milliseconds. */
+    /**
+ * Overrides the run time of a pod that runs to completion, in milliseconds.
+ */
     static final String RUN_TIME = "simulator.portolan.dev/run-ms";
 
-    /** {@code "false"}: the pod runs and never gets ready. */
+    /**
+ * If set to {@code "false"}, the pod runs but never becomes ready.
+ */
     static final String READY = "simulator.portolan.dev/ready";
 
     private static final int FIRST_HOST = 2;
@@ -71,9 +73,8 @@ final class Kubelet implements Controller {
     }
 
     /**
-     * What is written when the machines come back after they lost power: every container starts
-     * again.
-     */
+ * Returns the writes that restart every running pod after a power loss.
+ */
     static List<Write> afterPowerLoss(ClusterSnapshot snapshot, Instant now) {
         return snapshot.all(ResourceType.PODS).stream()
                 .filter(Pods::isRunning)
@@ -246,9 +247,8 @@ final class Kubelet implements Controller {
     }
 
     /**
-     * A free address of the node's range; where to begin depends on the pod, so that none is reused
-     * soon.
-     */
+ * Returns a free IP in the node's pod CIDR. The search starts at a hash of the pod's UID, to make early reuse unlikely.
+ */
     private static String address(StoredObject pod, StoredObject node, Set<String> taken) {
         if (pod.content().at("spec", "hostNetwork").asBoolean()) {
             return nodeAddress(node);

@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a member has before anybody uses it: namespaces, nodes and storage classes. */
+/**
+ * The initial objects of a simulated member cluster: namespaces, nodes, storage classes and their capacities.
+ */
 public final class MemberObjects {
     private static final List<String> NAMESPACES =
             List.of("default", "kube-system", "kube-public", "kube-node-lease", "portolan-system");
@@ -21,8 +23,9 @@ public final class MemberObjects {
     private MemberObjects() {}
 
     /**
-     * @param kubernetesVersion as {@code v1.32.5}, which the nodes' kubelets report
-     */
+ * Returns the writes that create the objects.
+ * @param kubernetesVersion the version that the kubelets report, such as {@code v1.32.5}
+ */
     public static List<Write> of(MemberPlan plan, String kubernetesVersion, Instant now) {
         List<Write> writes = new ArrayList<>();
         for (String name : NAMESPACES) {

@@ -10,10 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a simulated member is made of.
- *
- * @param index its place in the fleet, 1 to 99; its addresses follow from it
- * @param zones availability zones, over which nodes are spread evenly
+ * The specification of a simulated member cluster: its region, nodes and storage classes.
+ * @param index a unique number from 1 to 99, which determines the member's address ranges
+ * @param zones the availability zones, over which nodes are spread evenly
  */
 public record MemberPlan(
         ClusterName name,
@@ -22,39 +21,44 @@ public record MemberPlan(
         List<String> zones,
         List<NodeGroup> nodeGroups,
         List<StorageClassPlan> storageClasses) {
-    /** Pod addresses are from 10.(140+index).0.0/16, so that there can be no more. */
+    /**
+ * The highest index. It is limited because the pod CIDR is 10.(140+index).0.0/16.
+ */
     public static final int MAX_INDEX = 99;
 
     public MemberPlan {
         if (index < 1 || index > MAX_INDEX) {
             throw new IllegalArgumentException(
-                    name + ": a member's index is 1 to " + MAX_INDEX + ", not " + index);
+                    name + ": the member index must be 1 to " + MAX_INDEX + ", not " + index);
         }
         if (zones.isEmpty()) {
-            throw new IllegalArgumentException(name + ": a member needs a zone, as eu-central-1a");
+            throw new IllegalArgumentException(name + ": a member needs at least one zone, such as eu-central-1a");
         }
         zones = List.copyOf(zones);
         nodeGroups = List.copyOf(nodeGroups);
         storageClasses = List.copyOf(storageClasses);
     }
 
-    /** {@code 10.(40+index).0.0/16} without its last two numbers. */
+    /**
+ * Returns the first two octets of the Service CIDR, {@code 10.(40+index).0.0/16}.
+ */
     String serviceNetwork() {
         return "10." + (40 + index);
     }
 
-    /** {@code 10.(140+index).0.0/16} without its last two numbers. */
+    /**
+ * Returns the first two octets of the pod CIDR, {@code 10.(140+index).0.0/16}.
+ */
     String podNetwork() {
         return "10." + (140 + index);
     }
 
     /**
-     * Nodes that are alike.
-     *
-     * @param instanceType the provider's name of the machine type
-     * @param capacity what the machine has
-     * @param labels beside those that every node carries
-     */
+ * A group of identical nodes.
+ * @param instanceType the provider's name for the machine type
+ * @param capacity the total resources of each node
+ * @param labels labels in addition to the well-known node labels
+ */
     public record NodeGroup(
             String instanceType, int count, ResourceVector capacity, Map<String, String> labels) {
         private static final ResourceVector RESERVED =
@@ -65,7 +69,9 @@ public record MemberPlan(
             labels = Map.copyOf(labels);
         }
 
-        /** A machine type with the disk and the number of pods that clouds give by default. */
+        /**
+ * Returns a group with typical cloud defaults: a 100 GiB disk and 110 pods per node.
+ */
         public static NodeGroup of(String instanceType, int count, int cores, int memoryGibi) {
             return new NodeGroup(
                     instanceType,
@@ -79,19 +85,20 @@ public record MemberPlan(
                     Map.of());
         }
 
-        /** The capacity less what the system on the node keeps for itself. */
+        /**
+ * Returns a node's capacity minus the system reservation.
+ */
         public ResourceVector allocatable() {
             return capacity.minus(RESERVED);
         }
     }
 
     /**
-     * A storage class.
-     *
-     * @param isDefault whether claims that name no class get it
-     * @param retain whether a volume outlives its claim
-     * @param capacity what can be provisioned in all
-     */
+ * A storage class.
+ * @param isDefault whether claims without a class use it
+ * @param retain whether the reclaim policy is {@code Retain}
+ * @param capacity the total size that can be provisioned
+ */
     public record StorageClassPlan(
             String name, String provisioner, boolean isDefault, boolean retain, Bytes capacity) {}
 }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Makes namespaces active, and empties and removes those that are deleted; nothing stays outside.
+ * The namespace controller of a simulated member. Marks namespaces Active, and deletes the contents of a terminating namespace and then the namespace itself.
  */
 final class NamespaceController implements Controller {
     @Override
@@ -31,7 +31,9 @@ final class NamespaceController implements Controller {
         return step.build();
     }
 
-    /** What a controller made while its namespace went away. */
+    /**
+ * Deletes objects whose namespace is gone, such as those that a controller created during its deletion.
+ */
     private static void removeStrays(ClusterSnapshot snapshot, Instant now, Step.Builder step) {
         Set<String> names =
                 snapshot.all(ResourceType.NAMESPACES).stream()

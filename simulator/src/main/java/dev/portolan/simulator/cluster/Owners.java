@@ -12,11 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** Who owns whom, by {@code metadata.ownerReferences}. */
+/**
+ * Queries on {@code metadata.ownerReferences} for the simulated controllers.
+ */
 final class Owners {
     private Owners() {}
 
-    /** The owners that an object names. */
+    /**
+ * Returns an object's owner references.
+ */
     static List<JsonNode> of(StoredObject object) {
         return object.content().items("metadata", "ownerReferences");
     }
@@ -28,7 +32,6 @@ final class Owners {
                                 && reference.path("uid").asText().equals(owner.content().uid()));
     }
 
-    /** Objects by the UIDs of their owners. */
     static Map<String, List<StoredObject>> index(
             Collection<SortedMap<ResourceKey, StoredObject>> objects) {
         Map<String, List<StoredObject>> byOwner = new HashMap<>();

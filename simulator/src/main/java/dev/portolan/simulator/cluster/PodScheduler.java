@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Binds pods to nodes: a node must be schedulable, match the node selector and the required node
- * affinity, and have room for what the pod requests; of those the one that is least full of cpu is
- * taken.
+ * The simulated kube-scheduler. Filters nodes by schedulability, node selector, required node affinity and free capacity, then binds the pod to the node with the largest fraction of free CPU.
  */
 final class PodScheduler implements Controller {
     @Override
@@ -96,7 +94,9 @@ final class PodScheduler implements Controller {
         return rooms;
     }
 
-    /** Whether a pod's selector and required affinity allow a node. */
+    /**
+ * Returns true if a node's labels satisfy the pod's node selector and required node affinity.
+ */
     static boolean allows(JsonNode podSpec, Map<String, String> nodeLabels) {
         boolean selected =
                 podSpec.path("nodeSelector").properties().stream()
@@ -118,7 +118,9 @@ final class PodScheduler implements Controller {
         return false;
     }
 
-    /** A node and what is left on it. */
+    /**
+ * A node and its free capacity.
+ */
     private record Room(StoredObject node, ResourceVector allocatable, ResourceVector free) {
         String name() {
             return node.key().name();
@@ -128,13 +130,17 @@ final class PodScheduler implements Controller {
             return new Room(node, allocatable, free.minus(request));
         }
 
-        /** The share of cpu that would be left. */
+        /**
+ * Returns the fraction of allocatable CPU that would remain after the request.
+ */
         double emptiness(ResourceVector request) {
             return (double) (free.cpu().value() - request.cpu().value())
                     / Math.max(1, allocatable.cpu().value());
         }
 
-        /** Why the pod cannot be here, in the words of Kubernetes; empty where it can. */
+        /**
+ * Returns kube-scheduler's message for why the pod does not fit, or an empty string if it fits.
+ */
         String refusal(StoredObject pod, ResourceVector request) {
             if (node.content().at("spec", "unschedulable").asBoolean()) {
                 return "node(s) were unschedulable";

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What controllers ask of pods, and the conditions that they write. */
+/**
+ * Accessors for pod fields and status conditions, shared by the simulated controllers.
+ */
 final class Pods {
     private static final ResourceVector ONE_POD = ResourceVector.parse(Map.of("pods", "1"));
 
@@ -32,8 +34,8 @@ final class Pods {
     }
 
     /**
-     * Whether it counts for the controller that made it: not over, and nobody has asked it to go.
-     */
+ * Returns true if the pod counts as a replica: it has not finished and is not terminating.
+ */
     static boolean isActive(StoredObject pod) {
         return !isOver(pod) && !Drafts.isDeleted(pod);
     }
@@ -58,7 +60,9 @@ final class Pods {
         return pod.content().text("status", "podIP");
     }
 
-    /** The status of a condition; empty where it has none. */
+    /**
+ * Returns the status of a condition, or an empty string if the object lacks it.
+ */
     static String condition(Document object, String type) {
         for (JsonNode condition : object.items("status", "conditions")) {
             if (condition.path("type").asText().equals(type)) {
@@ -69,9 +73,8 @@ final class Pods {
     }
 
     /**
-     * Sets a condition in a status; its transition time changes with its status alone. Where
-     * nothing changes, nothing is written.
-     */
+ * Adds or updates a condition. {@code lastTransitionTime} changes only with the status, so repeating a call causes no write.
+ */
     static void setCondition(
             ObjectNode status,
             String type,
@@ -98,9 +101,8 @@ final class Pods {
     }
 
     /**
-     * What a pod requests, by the rule of Kubernetes: containers together, or the largest of those
-     * before them.
-     */
+ * Returns a pod's effective requests: the greater of the containers' sum and the largest init container, plus the overhead and one pod slot.
+ */
     static ResourceVector requests(Document pod) {
         ResourceVector sum = ResourceVector.ZERO;
         for (JsonNode container : pod.items("spec", "containers")) {
@@ -112,7 +114,9 @@ final class Pods {
         return sum.plus(vector(pod.at("spec", "overhead"))).plus(ONE_POD);
     }
 
-    /** The claims that a pod mounts, by the names of its volumes. */
+    /**
+ * Returns the names of the claims that a pod mounts, by volume name.
+ */
     static Map<String, String> claims(StoredObject pod) {
         Map<String, String> claims = new HashMap<>();
         for (JsonNode volume : pod.content().items("spec", "volumes")) {
@@ -128,7 +132,9 @@ final class Pods {
         return snapshot.in(ResourceType.PODS, namespace);
     }
 
-    /** When a pod's containers started; empty before. */
+    /**
+ * Returns {@code status.startTime}, or empty until the kubelet has accepted the pod.
+ */
     static Optional<Instant> startedAt(StoredObject pod) {
         return pod.content().optionalText("status", "startTime").map(Instant::parse);
     }

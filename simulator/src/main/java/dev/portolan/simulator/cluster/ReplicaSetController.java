@@ -8,8 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Keeps as many pods as a ReplicaSet asks for; of too many those go first that are not ready, then
- * the newest.
+ * The simulated ReplicaSet controller: maintains the desired number of pods. A scale-down deletes unready pods first, then the newest.
  */
 final class ReplicaSetController implements Controller {
     private static final Comparator<StoredObject> GOES_FIRST =

@@ -4,11 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import dev.portolan.model.resource.StoredObject;
 
-/** Numbers that the controllers of workloads read. */
+/**
+ * Accessors for the numeric fields of workloads, shared by the simulated controllers.
+ */
 final class Replicas {
     private Replicas() {}
 
-    /** {@code spec.replicas}, or 1 as Kubernetes has it where there is none. */
+    /**
+ * Returns {@code spec.replicas}, or the Kubernetes default of 1.
+ */
     static int desired(StoredObject workload) {
         return workload.content().at("spec", "replicas").asInt(1);
     }
@@ -17,15 +21,16 @@ final class Replicas {
         return workload.content().at("metadata", "generation").asInt(1);
     }
 
-    /** A number of a status; 0 where there is none. */
+    /**
+ * Returns an integer status field, or 0 if it is absent.
+ */
     static int status(StoredObject workload, String field) {
         return workload.content().at("status", field).asInt();
     }
 
     /**
-     * {@code maxSurge} or {@code maxUnavailable}: a number, or a share of {@code replicas} in
-     * percent.
-     */
+ * Resolves {@code maxSurge} or {@code maxUnavailable}: an integer or a percentage of {@code replicas}, by default 25%.
+ */
     static int bound(JsonNode value, int replicas, boolean roundUp) {
         String text = value.isMissingNode() ? "25%" : value.asText();
         if (!text.endsWith("%")) {

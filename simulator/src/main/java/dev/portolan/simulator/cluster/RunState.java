@@ -5,12 +5,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Whether what is inside a member runs. Everything inside does its work in steps; a pause lets the
- * steps under way come to their end and holds the next ones, as a process that is stopped between
- * two instructions: time goes on meanwhile. Safe for use by many threads.
+ * Pauses and resumes the threads of a simulated member cluster, like SIGSTOP and SIGCONT. Threads do their work in steps; a pause lets the steps in flight finish and blocks new ones. Clocks keep running. Thread-safe.
  */
 public final class RunState {
-    /** How long a pause waits for steps under way. */
+    /**
+ * The maximum time that a pause waits for steps in flight.
+ */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -27,7 +27,9 @@ public final class RunState {
         }
     }
 
-    /** Waits until it runs. */
+    /**
+ * Blocks while the member is paused.
+ */
     public void awaitRunning() throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -39,7 +41,9 @@ public final class RunState {
         }
     }
 
-    /** Does one step, once it runs. */
+    /**
+ * Waits until the member is running, then runs one step.
+ */
     public void step(Runnable step) throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -64,10 +68,9 @@ public final class RunState {
     }
 
     /**
-     * Holds all further steps.
-     *
-     * @return whether all steps under way came to their end in time; those that did not go on
-     */
+ * Blocks new steps and waits for those in flight.
+ * @return false if some are still running after the timeout
+ */
     public boolean hold() throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -82,7 +85,9 @@ public final class RunState {
         }
     }
 
-    /** Lets steps go on. */
+    /**
+ * Unblocks the waiting steps.
+ */
     public void release() {
         lock.lock();
         try {

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Gives Services their addresses: a cluster IP, node ports, and one outside for a LoadBalancer. */
+/**
+ * Allocates cluster IPs, node ports and load balancer IPs for the Services of a simulated member.
+ */
 final class ServiceController implements Controller {
     private static final int FIRST_LOAD_BALANCER = 10;
     private static final int LAST_LOAD_BALANCER = 250;
@@ -24,9 +26,9 @@ final class ServiceController implements Controller {
     private final String outsidePrefix;
 
     /**
-     * @param clusterNetwork the first two numbers of cluster IPs
-     * @param outsidePrefix the first three numbers of load balancers' addresses
-     */
+ * @param clusterNetwork the first two octets of cluster IPs
+ * @param outsidePrefix the first three octets of load balancer IPs
+ */
     ServiceController(String clusterNetwork, String outsidePrefix) {
         this.clusterNetwork = clusterNetwork;
         this.outsidePrefix = outsidePrefix;
@@ -115,9 +117,8 @@ final class ServiceController implements Controller {
     }
 
     /**
-     * The next address outside; where none is left the Service waits, as it does at a cloud's
-     * quota.
-     */
+ * Allocates the next load balancer IP. If none is left, the Service stays pending, as at a cloud's quota.
+ */
     private Optional<String> freeOutside(Taken taken) {
         for (int host = FIRST_LOAD_BALANCER; host <= LAST_LOAD_BALANCER; host++) {
             String candidate = outsidePrefix + "." + host;
@@ -128,7 +129,9 @@ final class ServiceController implements Controller {
         return Optional.empty();
     }
 
-    /** Addresses and node ports in use; grows while a step hands out more. */
+    /**
+ * The IPs and node ports in use, including those allocated during the current pass.
+ */
     private record Taken(Set<String> addresses, Set<Integer> nodePorts) {
         static Taken of(List<StoredObject> services) {
             var taken = new Taken(new HashSet<>(), new HashSet<>());

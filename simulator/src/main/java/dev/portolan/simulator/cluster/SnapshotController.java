@@ -10,8 +10,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Cuts VolumeSnapshots: a copy of the claim's folder, then {@code readyToUse}. A snapshot of a
- * claim that is not bound waits and says so. A finalizer keeps a snapshot until its copy is gone.
+ * The simulated VolumeSnapshot controller: copies the claim's directory and sets {@code readyToUse}. While the claim is not bound, the status shows an error. A finalizer keeps the object until its copy is deleted.
  */
 final class SnapshotController implements Controller {
     private static final String FINALIZER =
@@ -48,9 +47,7 @@ final class SnapshotController implements Controller {
                                             .withObject("/error")
                                             .put(
                                                     "message",
-                                                    "claim \""
-                                                            + claim
-                                                            + "\" is not there or not bound")));
+                                                    "claim \"" + claim + "\" does not exist or is not bound")));
             return;
         }
         step.effect(new Effect.CutSnapshot(namespace, claim, cut.key().name()));

@@ -17,9 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Keeps the numbered pods of a StatefulSet, each with its claims: one after the other unless the
- * pods may start in parallel; from the highest number down when it shrinks or its template changes.
- * Claims outlive their pods.
+ * The simulated StatefulSet controller. Creates pods and their claims in ordinal order, or all at once with the {@code Parallel} policy. Scales down and updates from the highest ordinal. Claims outlive their pods.
  */
 final class StatefulSetController implements Controller {
     private static final String HASH_LABEL = "controller-revision-hash";
@@ -70,7 +68,9 @@ final class StatefulSetController implements Controller {
         update(set, pods, now, step);
     }
 
-    /** Replaces the highest pod that has an older template. */
+    /**
+ * Deletes the outdated pod with the highest ordinal, once all pods are ready.
+ */
     private static void update(
             StoredObject set,
             NavigableMap<Integer, StoredObject> pods,

@@ -8,16 +8,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one step of a controller decided.
- *
- * @param wakeAt when there is something to do again although nothing has changed
+ * The result of one pass of a simulated controller.
+ * @param wakeAt the time at which to run again even if nothing changes
  */
 record Step(List<Effect> effects, Optional<Instant> wakeAt) {
     Step {
         effects = List.copyOf(effects);
     }
 
-    /** Collects a step. For one thread. */
+    /**
+ * Collects the effects of a pass. Not thread-safe.
+ */
     static final class Builder {
         private final List<Effect> effects = new ArrayList<>();
         private Optional<Instant> wakeAt = Optional.empty();
@@ -36,7 +37,9 @@ record Step(List<Effect> effects, Optional<Instant> wakeAt) {
             return this;
         }
 
-        /** Asks for a step at {@code time} or earlier. */
+        /**
+ * Requests another pass no later than {@code time}.
+ */
         Builder wakeAt(Instant time) {
             if (wakeAt.isEmpty() || time.isBefore(wakeAt.get())) {
                 wakeAt = Optional.of(time);

@@ -17,10 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Provisions claims through their storage class: a folder, a PersistentVolume, and the two bound to
- * each other. A volume whose claim has gone is removed with its folder, unless its class retains it
- * or the claim belongs to a group of volumes. What each class has left is published as a
- * CSIStorageCapacity.
+ * The simulated dynamic provisioner: creates a directory and a PersistentVolume for each claim, and binds them. When the claim is deleted, both are deleted too, unless the reclaim policy is {@code Retain} or a VolumeGroup lists the claim. Publishes each class's free capacity as a CSIStorageCapacity.
  */
 final class VolumeController implements Controller {
     static final ResourceType CAPACITIES =
@@ -121,7 +118,9 @@ final class VolumeController implements Controller {
                 .findFirst();
     }
 
-    /** The snapshot that a claim starts from. */
+    /**
+ * Returns the name of the VolumeSnapshot in a claim's {@code dataSource}, if any.
+ */
     private static Optional<String> source(StoredObject claim) {
         return claim.content().text("spec", "dataSource", "kind").equals("VolumeSnapshot")
                 ? claim.content().optionalText("spec", "dataSource", "name")

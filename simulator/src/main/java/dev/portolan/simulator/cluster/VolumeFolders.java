@@ -11,7 +11,9 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Does to folders what the effects of controllers ask for. Every act may be repeated. */
+/**
+ * Executes the volume and snapshot effects of the simulated controllers on the file system. Every operation is safe to repeat.
+ */
 final class VolumeFolders {
     private static final String STAGING = ".part";
 
@@ -46,7 +48,9 @@ final class VolumeFolders {
         }
     }
 
-    /** Copies into a folder beside and renames it, so that there is never half a copy. */
+    /**
+ * Copies into a sibling directory and renames it, so that a partial copy is never visible.
+ */
     private static void copy(Path source, Path target) throws IOException {
         Path staging = target.resolveSibling(target.getFileName() + STAGING);
         delete(staging);

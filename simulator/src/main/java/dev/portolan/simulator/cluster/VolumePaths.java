@@ -5,17 +5,19 @@ import dev.portolan.model.resource.Namespace;
 import java.nio.file.Path;
 
 /**
- * Where a member's volumes lie: {@code volumes/NAMESPACE/CLAIM} and {@code
- * snapshots/NAMESPACE/NAME} below its folder. A volume's place follows from its claim's name, so
- * that a claim that is made again finds what lies there, as a replica brought back does.
+ * The directory layout of a simulated member: {@code volumes/NAMESPACE/CLAIM} and {@code snapshots/NAMESPACE/NAME} under {@code root}. The path depends only on the claim's name, so a recreated claim finds existing data, such as a restored replica.
  */
 public record VolumePaths(Path root) {
-    /** The folder of a claim, whether it exists or not. */
+    /**
+ * Returns a claim's directory, which may not exist.
+ */
     public Path claim(Namespace namespace, String claim) {
         return below("volumes", namespace, claim);
     }
 
-    /** The folder of a VolumeSnapshot, whether it exists or not. */
+    /**
+ * Returns a VolumeSnapshot's directory, which may not exist.
+ */
     public Path snapshot(Namespace namespace, String snapshot) {
         return below("snapshots", namespace, snapshot);
     }
@@ -26,7 +28,7 @@ public record VolumePaths(Path root) {
         if (!path.startsWith(base.resolve(namespace.name()))
                 || path.getNameCount() != base.getNameCount() + 2) {
             throw new IllegalArgumentException(
-                    "\"" + namespace + "/" + name + "\" does not name a volume");
+                    "\"" + namespace + "/" + name + "\" is not a valid volume name");
         }
         return path;
     }

@@ -1,6 +1,5 @@
 /**
- * What goes on inside a simulated member: controllers as pure step functions from a snapshot of the
- * member's objects and the time to effects, and the one loop that carries the effects out.
+ * The Kubernetes controllers of a simulated member cluster. Each is a pure function from a snapshot of the objects and the time to a list of effects, which one loop executes.
  */
 @NullMarked
 package dev.portolan.simulator.cluster;

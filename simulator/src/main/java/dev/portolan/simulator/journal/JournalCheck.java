@@ -8,10 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a journal proves.
- *
- * @param lines those that are whole, in the order of the file
- * @param problems what is wrong, each with the number of its line; empty for a sound journal
+ * The result of validating a simulated pod's journal, used to detect lost or unfenced writes.
+ * @param lines the intact lines, in file order
+ * @param problems the violations, each with its line number; empty for a valid journal
  */
 public record JournalCheck(List<JournalLine> lines, List<String> problems) {
     public JournalCheck {
@@ -20,9 +19,8 @@ public record JournalCheck(List<JournalLine> lines, List<String> problems) {
     }
 
     /**
-     * Checks that every line is whole, that the sequence starts at 1 and has neither gap nor
-     * repeat, and that the epochs never fall.
-     */
+ * Checks that every line is intact, that sequence numbers count from 1 without gaps or duplicates, and that epochs never decrease.
+ */
     public static JournalCheck of(List<String> text) {
         List<JournalLine> lines = new ArrayList<>();
         List<String> problems = new ArrayList<>();
@@ -30,7 +28,7 @@ public record JournalCheck(List<JournalLine> lines, List<String> problems) {
             String where = "line " + (i + 1) + ": ";
             Optional<JournalLine> line = JournalLine.parse(text.get(i));
             if (line.isEmpty()) {
-                problems.add(where + "torn or changed: \"" + text.get(i) + "\"");
+                problems.add(where + "torn or corrupt: \"" + text.get(i) + "\"");
                 continue;
             }
             long expected = lines.isEmpty() ? 1 : lines.getLast().sequence() + 1;
@@ -39,11 +37,7 @@ public record JournalCheck(List<JournalLine> lines, List<String> problems) {
             }
             if (!lines.isEmpty() && line.get().epoch().compareTo(lines.getLast().epoch()) < 0) {
                 problems.add(
-                        where
-                                + "epoch falls from "
-                                + lines.getLast().epoch()
-                                + " to "
-                                + line.get().epoch());
+                        where + "epoch decreases from " + lines.getLast().epoch() + " to " + line.get().epoch());
             }
             lines.add(line.get());
         }
@@ -54,21 +48,25 @@ public record JournalCheck(List<JournalLine> lines, List<String> problems) {
         return problems.isEmpty();
     }
 
-    /** The number of the last line; 0 where there is none. */
+    /**
+ * Returns the last sequence number, or 0 for an empty journal.
+ */
     public long lastSequence() {
         return lines.isEmpty() ? 0 : lines.getLast().sequence();
     }
 
     /**
-     * Lines that were written under {@code epoch} after {@code time}: none may be once it was over.
-     */
+ * Returns the lines written in {@code epoch} after {@code time}. If the epoch had ended by then, each is a fencing violation.
+ */
     public List<JournalLine> acceptedAfter(Epoch epoch, Instant time) {
         return lines.stream()
                 .filter(line -> line.epoch().equals(epoch) && line.time().isAfter(time))
                 .toList();
     }
 
-    /** Whether the lines of {@code earlier} are the first lines of this one. */
+    /**
+ * Returns true if {@code earlier} is a prefix of this journal.
+ */
     public boolean continues(JournalCheck earlier) {
         return lines.size() >= earlier.lines.size()
                 && lines.subList(0, earlier.lines.size()).equals(earlier.lines);

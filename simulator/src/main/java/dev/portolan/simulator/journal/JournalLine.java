@@ -10,18 +10,18 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * One line of a journal: {@code sequence epoch cluster time crc}, where the checksum is the CRC32C
- * of what stands before it.
- *
- * @param sequence counts from 1 without a gap
- * @param epoch under which the write was let through
- * @param cluster where the writer ran
- * @param time of the writer's clock, in ISO 8601
+ * One line of a simulated pod's journal: {@code sequence epoch cluster time crc}. The last field is the CRC-32C of the preceding text.
+ * @param sequence the line number, from 1
+ * @param epoch the epoch in which the write gate permitted the write
+ * @param cluster the member cluster that ran the pod
+ * @param time the writer's clock, formatted as ISO 8601
  */
 public record JournalLine(long sequence, Epoch epoch, ClusterName cluster, Instant time) {
     private static final int FIELDS = 5;
 
-    /** Reads a line; empty where it is torn or its checksum is wrong. */
+    /**
+ * Parses a line, or returns empty if it is malformed or its checksum is wrong.
+ */
     public static Optional<JournalLine> parse(String line) {
         String[] fields = line.split(" ", -1);
         if (fields.length != FIELDS) {
@@ -43,7 +43,9 @@ public record JournalLine(long sequence, Epoch epoch, ClusterName cluster, Insta
         }
     }
 
-    /** The line without its end. */
+    /**
+ * Formats the line without a line terminator.
+ */
     public String format() {
         String text = sequence + " " + epoch + " " + cluster + " " + time;
         return text + " " + checksum(text);

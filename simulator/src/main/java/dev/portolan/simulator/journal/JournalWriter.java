@@ -15,10 +15,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Appends lines to {@code journal.log} of one claim, each through the gate. Like a database it
- * reads what is there before its first line, drops a torn end and goes on with the next number; it
- * does so again after a write was denied, since others may have written meanwhile. For one thread;
- * closing is for any.
+ * Appends lines to a claim's {@code journal.log} through the write gate.
+ * 
+ * <p>Like a database, the writer first recovers: it truncates a torn tail and continues after the last complete line. It recovers again after a denied write, because another primary may have written meanwhile. Only {@link #close} may be called from another thread.
  */
 public final class JournalWriter implements AutoCloseable {
     public static final String FILE = "journal.log";
@@ -35,8 +34,8 @@ public final class JournalWriter implements AutoCloseable {
     private boolean over;
 
     /**
-     * @param folder of the claim, which exists
-     */
+ * @param folder the claim's volume directory
+ */
     public JournalWriter(ClusterName cluster, Namespace namespace, String claim, Path folder) {
         this.cluster = cluster;
         this.namespace = namespace;
@@ -45,10 +44,9 @@ public final class JournalWriter implements AutoCloseable {
     }
 
     /**
-     * Writes one line if the gate lets it through.
-     *
-     * @throws UncheckedIOException when the file cannot be read or written
-     */
+ * Appends one line if the gate permits it.
+ * @throws UncheckedIOException if the file cannot be read or written
+ */
     public WriteGate.Permit append(WriteGate gate, Instant now) {
         WriteGate.Permit permit = gate.tryWrite(namespace, claim, epoch -> write(epoch, now));
         if (permit instanceof WriteGate.Denied) {
@@ -58,17 +56,23 @@ public final class JournalWriter implements AutoCloseable {
         return permit;
     }
 
-    /** The number of the last line. */
+    /**
+ * Returns the sequence number of the last line.
+ */
     public long sequence() {
         return sequence;
     }
 
-    /** How many writes the gate refused. */
+    /**
+ * Returns the number of writes that the gate denied.
+ */
     public long denied() {
         return denied;
     }
 
-    /** Ends the journal; a write that still waits at the gate does nothing. */
+    /**
+ * Closes the file. A write that is still blocked at the gate becomes a no-op.
+ */
     @Override
     public synchronized void close() {
         over = true;

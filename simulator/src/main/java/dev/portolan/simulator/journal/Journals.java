@@ -18,8 +18,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The journals of a member's pods, each with a virtual thread of its own, since a gate may hold one
- * of them for a while. Safe for use by many threads.
+ * Runs the journal writers of a simulated member's pods. Each has its own virtual thread, because the write gate may block it. Thread-safe.
  */
 public final class Journals implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Journals.class);
@@ -40,22 +39,30 @@ public final class Journals implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Puts another gate before all volumes; counts from the next write. */
+    /**
+ * Replaces the gate of all volumes, effective from the next write.
+ */
     public void gate(WriteGate another) {
         gate = another;
     }
 
-    /** How many lines were written. */
+    /**
+ * Returns the number of lines written.
+ */
     public long written() {
         return written.get();
     }
 
-    /** How many lines the gate refused. */
+    /**
+ * Returns the number of writes that the gate denied.
+ */
     public long denied() {
         return denied.get();
     }
 
-    /** Starts the journals of pods that have come, and ends those of pods that have gone. */
+    /**
+ * Starts writers for new pods, and stops those whose pod is no longer listed.
+ */
     public synchronized void follow(Collection<JournalingPod> pods) {
         Set<JournalingPod> wanted = Set.copyOf(pods);
         running.entrySet()

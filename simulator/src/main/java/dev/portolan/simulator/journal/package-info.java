@@ -1,6 +1,5 @@
 /**
- * A pod that writes a journal into its volume, as a database does, and the check that a journal is
- * whole: how a test proves what was written, where, and under which epoch.
+ * A simulated database workload that appends checksummed lines to its volume, and a checker for the result. Tests use these journals to verify what was written, in which cluster, and in which epoch.
  */
 @NullMarked
 package dev.portolan.simulator.journal;

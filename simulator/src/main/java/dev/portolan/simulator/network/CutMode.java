@@ -1,9 +1,15 @@
 package dev.portolan.simulator.network;
 
-/** What a client sees of a member that is cut off. */
+/**
+ * The way a network partition appears to clients.
+ */
 public enum CutMode {
-    /** Packets get lost: bytes wait, new connections get no answer, until the cut is mended. */
+    /**
+ * Packets are dropped: existing and new connections stall until the partition heals.
+ */
     HANG,
-    /** Something answers for the member: connections are reset and new ones refused. */
+    /**
+ * Packets are rejected: existing connections are reset and new ones refused.
+ */
     REFUSE
 }

@@ -6,12 +6,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One direction of a connection: bytes come out in the order in which they went in, each no earlier
- * than its time. Holds at most {@link #WINDOW_BYTES}; a writer waits for room, which is what TCP's
- * window does to it. For one writer and one reader.
+ * A FIFO queue that delays one direction of a proxied connection: each chunk is delivered no earlier than its due time. The writer blocks at {@link #WINDOW_BYTES}, as it would on a full TCP window. For one writer and one reader.
  */
 final class DelayLine {
-    /** What may be on the way: 35 MB/s on a round trip of 240 ms. */
+    /**
+ * The limit on bytes in flight, which allows 35 MB/s at a round-trip time of 240 ms.
+ */
     static final int WINDOW_BYTES = 4 << 20;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -21,9 +21,8 @@ final class DelayLine {
     private boolean closed;
 
     /**
-     * Puts bytes in, to come out at {@code dueNanos} of {@link System#nanoTime()}; no bytes mean
-     * the end.
-     */
+ * Queues a chunk for delivery at {@code dueNanos}, on the {@link System#nanoTime()} clock. An empty array marks the end of the stream.
+ */
     void put(byte[] data, long dueNanos) throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -38,7 +37,9 @@ final class DelayLine {
         }
     }
 
-    /** The next bytes, once their time has come; none at the end or after {@link #close}. */
+    /**
+ * Blocks until the next chunk is due. Returns an empty array at the end of the stream or after {@link #close}.
+ */
     byte[] take() throws InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -59,7 +60,9 @@ final class DelayLine {
         }
     }
 
-    /** Lets go of everybody who waits; what is inside is lost. */
+    /**
+ * Discards the queued chunks and wakes blocked threads.
+ */
     void close() {
         lock.lock();
         try {

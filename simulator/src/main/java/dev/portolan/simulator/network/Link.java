@@ -15,7 +15,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** One connection through a proxy: two delay lines, each filled and emptied by a virtual thread. */
+/**
+ * One TCP connection through the simulated network. Each direction has a {@link DelayLine}, with one virtual thread that fills it and one that drains it.
+ */
 final class Link {
     private static final Logger log = LoggerFactory.getLogger(Link.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
@@ -52,7 +54,9 @@ final class Link {
         Thread.ofVirtual().name("link " + from + ">" + to).start(this::run);
     }
 
-    /** Resets the connection if the network's faults ask for it. */
+    /**
+ * Resets the connection if the current faults require it.
+ */
     void reconsider() {
         if (network.flow(from, to) == LinkFaults.Flow.RESET) {
             reset();
@@ -69,7 +73,9 @@ final class Link {
         }
     }
 
-    /** Closes a socket so that its peer sees a reset rather than an orderly end. */
+    /**
+ * Closes a socket with RST instead of FIN.
+ */
     static void reset(Socket socket) {
         try (socket) {
             socket.setSoLinger(true, 0);
@@ -86,7 +92,7 @@ final class Link {
         try {
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
-            // The listener sees the client's own address, as it would without the proxy.
+            // Preserve the client's source address, so the proxy is transparent to the backend.
             server.bind(new InetSocketAddress(client.getInetAddress(), 0));
             server.connect(backend, CONNECT_TIMEOUT_MILLIS);
             direction(client, outward, server);
@@ -135,7 +141,9 @@ final class Link {
         }
     }
 
-    /** Ends one direction in order; the connection is over when both have ended. */
+    /**
+ * Half-closes one direction, or closes both sockets if the other direction has also ended.
+ */
     private void finish(Socket sink) throws IOException {
         if (finishedDirections.incrementAndGet() < 2) {
             sink.shutdownOutput();

@@ -3,12 +3,11 @@ package dev.portolan.simulator.network;
 import java.util.Optional;
 
 /**
- * What is wrong with the network at one end.
- *
- * @param cut whether it is cut off, and how
- * @param frozen whether its processes are paused, so that nobody reads or writes
- * @param down whether its processes are gone, so that everything is refused
- * @param slowness by how much its delays are multiplied
+ * The network faults injected for one cluster.
+ * @param cut the partition mode, or empty if the cluster is connected
+ * @param frozen whether its processes are paused, so that traffic stalls
+ * @param down whether its processes are killed, so that connections are refused
+ * @param slowness the multiplier for its delays
  */
 record LinkFaults(Optional<CutMode> cut, boolean frozen, boolean down, double slowness) {
     static final LinkFaults NONE = new LinkFaults(Optional.empty(), false, false, 1);
@@ -38,9 +37,8 @@ record LinkFaults(Optional<CutMode> cut, boolean frozen, boolean down, double sl
     }
 
     /**
-     * What a connection between ends with these faults does. A process alone still reaches itself
-     * when cut off.
-     */
+ * Returns the state of a connection between two clusters. A partition does not affect traffic within one cluster.
+ */
     static Flow between(LinkFaults one, LinkFaults other, boolean sameEnd) {
         if (sameEnd) {
             return one.down ? Flow.RESET : one.frozen ? Flow.HELD : Flow.OPEN;
@@ -51,7 +49,9 @@ record LinkFaults(Optional<CutMode> cut, boolean frozen, boolean down, double sl
         return one.holds() || other.holds() ? Flow.HELD : Flow.OPEN;
     }
 
-    /** What may happen to the bytes of a connection. */
+    /**
+ * The effect of the faults on a connection.
+ */
     enum Flow {
         OPEN,
         HELD,

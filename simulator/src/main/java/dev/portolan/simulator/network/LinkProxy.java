@@ -15,8 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Listens in the place of one listener of an end. Virtual threads: one accepts, four serve a
- * connection.
+ * The TCP proxy that publishes one listener on the simulated network. Uses one virtual thread to accept, and four for each connection.
  */
 final class LinkProxy {
     private static final Logger log = LoggerFactory.getLogger(LinkProxy.class);
@@ -27,9 +26,9 @@ final class LinkProxy {
     private final ClusterName end;
     private final InetSocketAddress backend;
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
-    private final Socket reservation = new Socket(); // keeps the port while nobody listens on it
-    private InetSocketAddress address; // the port is known once opened
-    private @Nullable Listening listening; // guarded by this; none while the end refuses
+    private final Socket reservation = new Socket(); // holds the port while down
+    private InetSocketAddress address; // has the actual port after open()
+    private @Nullable Listening listening; // guarded by this; null while refusing
     private boolean closed; // guarded by this
 
     private record Listening(ServerSocket socket, Thread acceptor) {}
@@ -75,7 +74,9 @@ final class LinkProxy {
         listening = new Listening(socket, acceptor);
     }
 
-    /** Follows a change of the network's faults. */
+    /**
+ * Applies the current faults to the listening socket and the open connections.
+ */
     synchronized void reconsider() {
         if (closed) {
             return;
@@ -86,7 +87,7 @@ final class LinkProxy {
             try {
                 listen();
             } catch (IOException e) {
-                log.error("event=proxy_reopen_failed end={} address={}", end, address, e);
+                log.error("event=proxy_reopen_failed cluster={} address={}", end, address, e);
             }
         }
         links.forEach(Link::reconsider);
@@ -99,7 +100,9 @@ final class LinkProxy {
         links.forEach(Link::reset);
     }
 
-    /** Returns when the port can be listened on again: a thread inside accept still holds it. */
+    /**
+ * Closes the listener and joins the acceptor, because a thread blocked in accept keeps the port bound.
+ */
     private void stopListening() {
         if (listening != null) {
             close(listening.socket());
@@ -116,7 +119,7 @@ final class LinkProxy {
         try {
             socket.close();
         } catch (IOException e) {
-            log.warn("event=proxy_close_failed end={} address={}", end, address, e);
+            log.warn("event=proxy_close_failed cluster={} address={}", end, address, e);
         }
     }
 
@@ -126,14 +129,14 @@ final class LinkProxy {
                 Socket client = socket.accept();
                 if (links.size() >= MAX_CONNECTIONS) {
                     log.warn(
-                            "proxy_full end={} address={} limit={}", end, address, MAX_CONNECTIONS);
+                            "event=proxy_full cluster={} address={} limit={}", end, address, MAX_CONNECTIONS);
                     Link.reset(client);
                 } else {
                     serve(client);
                 }
             } catch (IOException e) {
                 if (!socket.isClosed()) {
-                    log.warn("event=proxy_accept_failed end={} address={}", end, address, e);
+                    log.warn("event=proxy_accept_failed cluster={} address={}", end, address, e);
                 }
             }
         }

@@ -1,35 +1,27 @@
 package dev.portolan.simulator.network;
 
 /**
- * A region of a cloud.
- *
+ * A region of a cloud provider.
  * @param provider {@code aws}, {@code gcp} or {@code azure}
- * @param region as the provider writes it, as {@code eu-central-1}
+ * @param region the provider's name for the region, such as {@code eu-central-1}
  */
 public record Location(String provider, String region) implements Comparable<Location> {
     public Location {
         if (provider.isEmpty() || region.isEmpty()) {
             throw new IllegalArgumentException(
-                    "a location needs a provider and a region, as aws/eu-central-1, not \""
-                            + provider
-                            + "/"
-                            + region
-                            + "\"");
+                    "a location needs a provider and a region, such as aws/eu-central-1, not \"" + provider + "/" + region + "\"");
         }
     }
 
     /**
-     * Reads {@code provider/region}.
-     *
-     * @throws IllegalArgumentException when there is no slash
-     */
+ * Parses {@code provider/region}.
+ * @throws IllegalArgumentException if the slash or either part is missing
+ */
     public static Location parse(String text) {
         int slash = text.indexOf('/');
         if (slash < 0) {
             throw new IllegalArgumentException(
-                    "\""
-                            + text
-                            + "\" is not a location: write provider/region, as aws/eu-central-1");
+                    "invalid location \"" + text + "\": expected provider/region, such as aws/eu-central-1");
         }
         return new Location(text.substring(0, slash), text.substring(slash + 1));
     }

@@ -13,9 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Round trips between cloud regions in milliseconds, one for both directions of a pair. The
- * resource {@code round-trips.csv} beside this class names the sources and the rule for pairs that
- * nobody measured. Immutable.
+ * A symmetric table of round-trip times between cloud regions, in milliseconds. The header of the resource {@code round-trips.csv} cites the sources and explains the estimates for unmeasured pairs. Immutable.
  */
 public final class RoundTripTable {
     private static final String RESOURCE = "round-trips.csv";
@@ -23,7 +21,9 @@ public final class RoundTripTable {
     private final Map<Pair, RoundTrip> pairs;
     private final Set<Location> locations;
 
-    /** Builds a table; of two values for one pair the later counts. */
+    /**
+ * Builds a table. If a pair occurs twice, the later value wins.
+ */
     public RoundTripTable(Iterable<RoundTrip> roundTrips) {
         Map<Pair, RoundTrip> found = new TreeMap<>();
         Set<Location> ends = new TreeSet<>();
@@ -36,7 +36,9 @@ public final class RoundTripTable {
         locations = Set.copyOf(ends);
     }
 
-    /** The table of cloud regions that comes with the simulator. */
+    /**
+ * Loads the table that is bundled with the simulator.
+ */
     public static RoundTripTable ofCloudRegions() {
         var stream =
                 Objects.requireNonNull(
@@ -53,7 +55,9 @@ public final class RoundTripTable {
         }
     }
 
-    /** Every location that has a round trip. */
+    /**
+ * Returns all regions in the table.
+ */
     public Set<Location> locations() {
         return locations;
     }
@@ -63,10 +67,9 @@ public final class RoundTripTable {
     }
 
     /**
-     * The round trip between two locations in milliseconds.
-     *
-     * @throws IllegalArgumentException when the table has none; names the locations that it knows
-     */
+ * Returns the round-trip time between two regions.
+ * @throws IllegalArgumentException if the pair is not in the table
+ */
     public double millis(Location a, Location b) {
         return find(a, b)
                 .orElseThrow(() ->
@@ -80,15 +83,23 @@ public final class RoundTripTable {
                 .millis();
     }
 
-    /** How a round trip came to be known. */
+    /**
+ * The origin of a value.
+ */
     public enum Source {
-        /** By a published measurement within one provider. */
+        /**
+ * A published measurement between regions of one provider.
+ */
         MEASURED,
-        /** By the rule that stands in the table's header. */
+        /**
+ * An estimate by the rule in the table's header.
+ */
         ESTIMATE
     }
 
-    /** One line of the table. */
+    /**
+ * One row of the table.
+ */
     public record RoundTrip(Location from, Location to, double millis, Source source) {
         static RoundTrip parse(String line) {
             String[] fields = line.split(",", -1);

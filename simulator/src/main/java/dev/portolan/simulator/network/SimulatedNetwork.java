@@ -20,13 +20,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
 /**
- * The network between the ends of a federation: members and the control cluster. Every listener of
- * an end stands behind a proxy; the source address of a connection tells its other end, and the
- * bytes of each direction are delayed by half of the ends' round trip. Opening a connection itself
- * is not delayed. Everything can be changed while connections run. Safe for use by many threads.
+ * The simulated network between the member clusters and the control cluster.
+ * 
+ * <p>Every listener is behind a proxy, which identifies the client's cluster by its source address and delays each direction by half the round-trip time. Connection setup is not delayed. Changes to delays and faults also apply to open connections. Thread-safe.
  */
 public final class SimulatedNetwork implements AutoCloseable {
-    /** The end of the control cluster, and of every client whose address belongs to no member. */
+    /**
+ * The name of the control cluster. Clients outside every member's address range count as part of it.
+ */
     public static final ClusterName CONTROL = new ClusterName("control");
 
     private static final Logger log = LoggerFactory.getLogger(SimulatedNetwork.class);
@@ -38,32 +39,30 @@ public final class SimulatedNetwork implements AutoCloseable {
     private volatile NetworkState state;
 
     /**
-     * @param control where the control cluster is
-     */
+ * @param control the region of the control cluster
+ */
     public SimulatedNetwork(RoundTripTable table, Location control) {
         this.table = table;
         this.state = NetworkState.EMPTY.with(CONTROL, control, "");
     }
 
     /**
-     * Adds an end.
-     *
-     * @param prefix the first three numbers of its addresses, as {@code 127.20.1}
-     * @throws IllegalArgumentException when the table does not know how far it is from another end
-     */
+ * Adds a cluster to the network.
+ * @param prefix the first three octets of its addresses, such as {@code 127.20.1}
+ * @throws IllegalArgumentException if the table lacks the round-trip time to another cluster
+ */
     public void join(ClusterName end, Location location, String prefix) {
         state.ends().values().forEach(other -> table.millis(location, other.location()));
         change(before -> before.with(end, location, prefix));
     }
 
     /**
-     * Puts a proxy before a listener.
-     *
-     * @param end to which the listener belongs
-     * @param listen the address that clients connect to; port 0 takes a free one
-     * @param backend the listener itself
-     * @return the address with its port
-     */
+ * Starts a proxy in front of a listener.
+ * @param end the cluster that owns the listener
+ * @param listen the address that clients connect to; port 0 selects an ephemeral port
+ * @param backend the listener's real address
+ * @return the proxy's bound address
+ */
     public InetSocketAddress expose(
             ClusterName end, InetSocketAddress listen, InetSocketAddress backend) {
         var proxy = new LinkProxy(this, end, listen, backend);
@@ -77,7 +76,9 @@ public final class SimulatedNetwork implements AutoCloseable {
         return proxy.address();
     }
 
-    /** Takes away the proxy at {@code listen}; its connections are reset. */
+    /**
+ * Stops the proxy at {@code listen} and resets its connections.
+ */
     public void withdraw(InetSocketAddress listen) {
         proxies.removeIf(proxy -> {
             boolean meant = proxy.address().equals(listen);
@@ -89,12 +90,11 @@ public final class SimulatedNetwork implements AutoCloseable {
     }
 
     /**
-     * Sets the round trip between two ends, whatever the table says. Counts for bytes sent from now
-     * on.
-     */
+ * Overrides the round-trip time between two clusters, for bytes sent from now on.
+ */
     public void setRoundTrip(ClusterName a, ClusterName b, double millis) {
         if (!(millis >= 0)) {
-            throw new IllegalArgumentException("a round trip is not negative: " + millis);
+            throw new IllegalArgumentException("the round-trip time must not be negative: " + millis);
         }
         known(a);
         known(b);
@@ -102,7 +102,9 @@ public final class SimulatedNetwork implements AutoCloseable {
         change(before -> before.withRoundTrip(a, b, millis));
     }
 
-    /** The round trip between two ends in milliseconds as it is at this moment, without faults. */
+    /**
+ * Returns the current round-trip time between two clusters, ignoring faults.
+ */
     public double roundTrip(ClusterName a, ClusterName b) {
         if (a.equals(b)) {
             return 0;
@@ -112,30 +114,40 @@ public final class SimulatedNetwork implements AutoCloseable {
                 .orElseGet(() -> table.millis(known(a).location(), known(b).location()));
     }
 
-    /** Cuts an end off from all others. */
+    /**
+ * Partitions a cluster from all others.
+ */
     public void cut(ClusterName end, CutMode mode) {
         fault(end, "cut-" + mode, faults -> faults.withCut(Optional.of(mode)));
     }
 
-    /** Multiplies the delays of an end. */
+    /**
+ * Multiplies the delays to and from a cluster.
+ */
     public void slow(ClusterName end, double factor) {
         if (!(factor >= 0)) {
-            throw new IllegalArgumentException("a factor is not negative: " + factor);
+            throw new IllegalArgumentException("the delay factor must not be negative: " + factor);
         }
         fault(end, "slow-" + factor, faults -> faults.withSlowness(factor));
     }
 
-    /** Mends a cut and a slowness; bytes that a hanging cut held go on their way. */
+    /**
+ * Ends a cluster's partition and resets its delay factor. Stalled bytes are then delivered.
+ */
     public void restore(ClusterName end) {
         fault(end, "restored", faults -> faults.withCut(Optional.empty()).withSlowness(1));
     }
 
-    /** Holds the bytes of an end because its processes are paused, or lets them go on. */
+    /**
+ * Stalls or releases a cluster's traffic, to simulate paused processes.
+ */
     public void freeze(ClusterName end, boolean frozen) {
         fault(end, frozen ? "frozen" : "thawed", faults -> faults.withFrozen(frozen));
     }
 
-    /** Refuses connections of an end because its processes are gone, or takes them again. */
+    /**
+ * Refuses or accepts a cluster's connections, to simulate killed processes.
+ */
     public void takeDown(ClusterName end, boolean down) {
         fault(end, down ? "down" : "up", faults -> faults.withDown(down));
     }
@@ -146,7 +158,9 @@ public final class SimulatedNetwork implements AutoCloseable {
         proxies.clear();
     }
 
-    /** The end that an address belongs to. */
+    /**
+ * Returns the cluster whose range contains the address, or {@link #CONTROL}.
+ */
     ClusterName endOf(InetAddress address) {
         String text = address.getHostAddress();
         String prefix = text.substring(0, Math.max(0, text.lastIndexOf('.')));
@@ -157,7 +171,9 @@ public final class SimulatedNetwork implements AutoCloseable {
                 .orElse(CONTROL);
     }
 
-    /** How long a byte takes from one end to the other. */
+    /**
+ * Returns half the round-trip time, scaled by both clusters' delay factors.
+ */
     Duration delay(ClusterName a, ClusterName b) {
         double slowness = known(a).faults().slowness() * known(b).faults().slowness();
         return Duration.ofNanos((long) (roundTrip(a, b) / 2 * slowness * 1e6));
@@ -171,7 +187,9 @@ public final class SimulatedNetwork implements AutoCloseable {
         return known(end).faults().refuses();
     }
 
-    /** Waits while the connection is held; false when it is to be reset. */
+    /**
+ * Blocks while traffic between two clusters is stalled. Returns false if the connection must be reset.
+ */
     boolean awaitOpen(ClusterName a, ClusterName b) throws InterruptedException {
         LinkFaults.Flow flow = flow(a, b);
         if (flow == LinkFaults.Flow.HELD) {
@@ -189,7 +207,7 @@ public final class SimulatedNetwork implements AutoCloseable {
 
     private void fault(ClusterName end, String what, UnaryOperator<LinkFaults> fault) {
         known(end);
-        log.info("event=network_fault end={} fault={}", end, what);
+        log.info("event=network_fault cluster={} fault={}", end, what);
         change(before -> before.withFaults(end, fault));
         proxies.forEach(LinkProxy::reconsider);
     }
@@ -198,7 +216,7 @@ public final class SimulatedNetwork implements AutoCloseable {
         NetworkState.End found = state.ends().get(end);
         if (found == null) {
             throw new IllegalArgumentException(
-                    end + " is not in this network; there are " + state.ends().keySet());
+                    "cluster " + end + " is not in this network; known clusters: " + state.ends().keySet());
         }
         return found;
     }
@@ -213,7 +231,9 @@ public final class SimulatedNetwork implements AutoCloseable {
         }
     }
 
-    /** Everything that the network is told, as one value. */
+    /**
+ * The immutable configuration of the network: clusters, their faults, and round-trip overrides.
+ */
     private record NetworkState(
             Map<ClusterName, End> ends, Map<ClusterName, Map<ClusterName, Double>> roundTrips) {
         static final NetworkState EMPTY = new NetworkState(Map.of(), Map.of());

@@ -1,7 +1,5 @@
 /**
- * The network between simulated members: a proxy before every listener that finds the two ends of a
- * connection by its source address and delays, cuts or freezes its bytes, and the table of measured
- * round trips between cloud regions that the delays come from.
+ * The simulated network between clusters. A TCP proxy in front of each listener identifies the client's cluster by its source address, and delays, stalls or resets the connection. Delays come from a table of round-trip times between cloud regions.
  */
 @NullMarked
 package dev.portolan.simulator.network;

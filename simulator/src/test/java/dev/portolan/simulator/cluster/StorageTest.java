@@ -17,7 +17,7 @@ import java.time.Duration;
 class StorageTest {
     private static final String SNAPSHOT =
             """
-            {apiVersion: snapshot.storage.k8s.io/v1, kind: VolumeSnapshot, metadata: {name: cut},
+            {apiVersion: snapshot.storage.k8s.io/v1, kind: VolumeSnapshot, metadata: {name: backup},
              spec: {source: {persistentVolumeClaimName: data}}}
             """;
 
@@ -101,7 +101,7 @@ class StorageTest {
         write("data", "before");
         member.apply(SNAPSHOT);
         write("data", "after");
-        StoredObject cut = member.get(ResourceType.VOLUME_SNAPSHOTS, "cut");
+        StoredObject cut = member.get(ResourceType.VOLUME_SNAPSHOTS, "backup");
         assertThat(cut.content().at("status", "readyToUse").asBoolean()).isTrue();
         assertThat(cut.content().text("status", "restoreSize")).isEqualTo("1Gi");
         member.apply(
@@ -109,7 +109,7 @@ class StorageTest {
                         "restored",
                         "1Gi",
                         "dataSource: {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot,"
-                                + " name: cut},"));
+                                + " name: backup},"));
         assertThat(read("restored")).isEqualTo("before");
         assertThat(read("data")).isEqualTo("after");
     }
@@ -118,13 +118,13 @@ class StorageTest {
     void aSnapshotOfAMissingClaimWaitsAndSaysSo() {
         member.apply(SNAPSHOT);
         assertThat(
-                        member.get(ResourceType.VOLUME_SNAPSHOTS, "cut")
+                        member.get(ResourceType.VOLUME_SNAPSHOTS, "backup")
                                 .content()
                                 .text("status", "error", "message"))
                 .contains("data");
         member.apply(claim("data", "1Gi", ""));
         assertThat(
-                        member.get(ResourceType.VOLUME_SNAPSHOTS, "cut")
+                        member.get(ResourceType.VOLUME_SNAPSHOTS, "backup")
                                 .content()
                                 .at("status", "readyToUse")
                                 .asBoolean())

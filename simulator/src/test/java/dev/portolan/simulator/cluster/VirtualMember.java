@@ -29,7 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A member in virtual time: one thread, and time passes only when a test says so. */
+/**
+ * A test fixture that runs the controllers of a simulated member on the calling thread, in virtual time.
+ */
 final class VirtualMember {
     static final Namespace SHOP = new Namespace("shop");
     private static final Instant START = Instant.parse("2026-03-01T08:00:00Z");
@@ -79,7 +81,9 @@ final class VirtualMember {
         return new VirtualMember(folder, NodeGroup.of("m6i.xlarge", 2, 4, 16));
     }
 
-    /** Creates an object, or replaces its spec and metadata as an API server would. */
+    /**
+ * Creates an object or replaces its spec, then runs the controllers until they converge.
+ */
     void apply(String yaml) {
         try {
             ObjectNode root = (ObjectNode) YAML.readTree(yaml);
@@ -120,7 +124,9 @@ final class VirtualMember {
         settle();
     }
 
-    /** Lets time pass, with every step at its time. */
+    /**
+ * Advances virtual time, and runs the controllers at each requeue time on the way.
+ */
     void pass(Duration time) {
         Instant end = now.plus(time);
         Optional<Instant> next = loop.step(now);
@@ -156,7 +162,7 @@ final class VirtualMember {
 
     private void write(Write write) {
         if (!(store.write(write) instanceof WriteOutcome.Written)) {
-            throw new IllegalStateException("not written: " + write);
+            throw new IllegalStateException("write failed: " + write);
         }
     }
 }

@@ -12,13 +12,13 @@ import java.util.Optional;
 class LinkFaultsTest {
     @ParameterizedTest
     @CsvSource({
-        // cut of one end, frozen, down, the way to others, the way to itself
+        // partition, frozen, down, flow to other clusters, flow within the cluster
         "   ,      false, false, OPEN,  OPEN",
-        "HANG,     false, false, HELD,  OPEN",
+        "HANG,     false, false, STALLED,  OPEN",
         "REFUSE,   false, false, RESET, OPEN",
-        "   ,      true,  false, HELD,  HELD",
+        "   ,      true,  false, STALLED,  STALLED",
         "   ,      false, true,  RESET, RESET",
-        "REFUSE,   true,  false, RESET, HELD",
+        "REFUSE,   true,  false, RESET, STALLED",
         "HANG,     false, true,  RESET, RESET",
     })
     void oneEndsFaultDecidesWhatItsConnectionsDo(

@@ -16,11 +16,12 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
- * Derives {@code round-trips.csv} from the published measurements. {@code main} prints the table,
- * given the folder of the three source files.
+ * Generates {@code round-trips.csv} from published measurements. {@code main} takes the directory of the three source files and prints the table.
  */
 final class RoundTripDerivation {
-    /** What the way from one cloud's network into another's adds, in milliseconds. */
+    /**
+ * The latency added for crossing from one cloud's network into another's.
+ */
     static final double PEERING_MILLIS = 2.0;
 
     private static final String HEADER =
@@ -37,9 +38,8 @@ final class RoundTripDerivation {
                     .formatted(PEERING_MILLIS);
 
     /**
-     * Regions by metropolitan area; those with a star are in the table, the others help to
-     * estimate.
-     */
+ * Regions by metropolitan area. Starred regions appear in the table; the others only contribute to estimates.
+ */
     private static final String METROS =
             """
             virginia   aws/us-east-1* gcp/us-east4* azure/eastus*
@@ -120,7 +120,7 @@ final class RoundTripDerivation {
                         .sorted()
                         .toArray();
         if (others.length == 0) {
-            throw new IllegalStateException("nobody measured anything like " + from + " to " + to);
+            throw new IllegalStateException("no measurement from which to estimate " + from + " to " + to);
         }
         double median = (others[(others.length - 1) / 2] + others[others.length / 2]) / 2;
         double peering = from.provider().equals(to.provider()) ? 0 : PEERING_MILLIS;

@@ -24,7 +24,9 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.Random;
 
-/** Real connections through the proxies, to a server that sends back what it gets. */
+/**
+ * Tests the simulated network with real connections through its proxies to an echo server.
+ */
 @Timeout(60)
 class SimulatedNetworkIT {
     private static final ClusterName FRANKFURT = new ClusterName("frankfurt");
@@ -158,7 +160,9 @@ class SimulatedNetworkIT {
         }
     }
 
-    /** The best of five, since the machine may be busy. */
+    /**
+ * Returns the minimum of five measurements, because the machine may be busy.
+ */
     private static double roundTrip(Socket socket) throws IOException {
         double best = Double.MAX_VALUE;
         for (int i = 0; i < 5; i++) {

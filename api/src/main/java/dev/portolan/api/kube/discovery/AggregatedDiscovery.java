@@ -10,19 +10,16 @@ import dev.portolan.api.schema.ServedKind;
 import java.util.List;
 
 /**
- * All of discovery in two documents ({@code APIGroupDiscoveryList}): one for the core group, one
- * for the others.
- *
- * @see <a
- *     href="https://github.com/kubernetes/enhancements/tree/master/keps/sig-api-machinery/3352-aggregated-discovery">
- *     KEP-3352</a>
+ * The renderer of aggregated discovery ({@code APIGroupDiscoveryList}), which lists all resources in two documents: one for the core group and one for the others.
+ * @see <a href="https://github.com/kubernetes/enhancements/tree/master/keps/sig-api-machinery/3352-aggregated-discovery">KEP-3352</a>
  */
 final class AggregatedDiscovery {
     private AggregatedDiscovery() {}
 
     /**
-     * @param version of the document's own form: {@code v2} or {@code v2beta1}, which are alike
-     */
+ * Renders {@code /api} if {@code core} is true, otherwise {@code /apis}.
+ * @param version the discovery API version; {@code v2} and {@code v2beta1} have the same structure
+ */
     static ObjectNode document(KindRegistry kinds, boolean core, String version) {
         ObjectNode document =
                 Rendering.typed("apidiscovery.k8s.io/" + version, "APIGroupDiscoveryList");

@@ -10,13 +10,14 @@ import dev.portolan.api.schema.ServedKind;
 import java.util.List;
 
 /**
- * Discovery in a document for each group and version, for older clients and for those that want one
- * of them.
+ * The renderer of unaggregated discovery, with one document per group and version. Older clients use it, and so do clients that need only one group.
  */
 final class LegacyDiscovery {
     private LegacyDiscovery() {}
 
-    /** {@code /api}. */
+    /**
+ * Renders {@code /api}.
+ */
     static ObjectNode coreVersions(KindRegistry kinds) {
         ObjectNode document = Rendering.object().put("kind", "APIVersions");
         addAll(document.putArray("versions"), kinds.versions(""));
@@ -24,7 +25,9 @@ final class LegacyDiscovery {
         return document;
     }
 
-    /** {@code /apis}. */
+    /**
+ * Renders {@code /apis}.
+ */
     static ObjectNode groups(KindRegistry kinds) {
         ObjectNode document =
                 Rendering.object().put("kind", "APIGroupList").put("apiVersion", "v1");
@@ -35,14 +38,18 @@ final class LegacyDiscovery {
         return document;
     }
 
-    /** {@code /apis/GROUP}. */
+    /**
+ * Renders {@code /apis/GROUP}.
+ */
     static ObjectNode group(KindRegistry kinds, String group) {
         ObjectNode document = Rendering.object().put("kind", "APIGroup").put("apiVersion", "v1");
         document.setAll(entry(kinds, group));
         return document;
     }
 
-    /** {@code /apis/GROUP/VERSION}, {@code /api/v1}. */
+    /**
+ * Renders {@code /apis/GROUP/VERSION} or {@code /api/v1}.
+ */
     static ObjectNode resources(KindRegistry kinds, String group, String version) {
         ObjectNode document =
                 Rendering.object().put("kind", "APIResourceList").put("apiVersion", "v1");

@@ -15,13 +15,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Answers what a client asks of the server before it works with objects: discovery, schemas,
- * version. Every document is rendered once.
+ * The handler for API discovery, OpenAPI and {@code /version}. Each document is rendered once and cached. Thread-safe.
  */
 public final class SelfDescription {
     private static final String OPENAPI_V3 = "/openapi/v3/";
 
-    /** An empty document of this type is what older clients need; newer ones do not ask for it. */
+    /**
+ * Older clients request OpenAPI v2 in this media type and accept an empty document.
+ */
     private static final String OPENAPI_V2_TYPE =
             "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
@@ -43,7 +44,9 @@ public final class SelfDescription {
         return version;
     }
 
-    /** {@code /api} or {@code /apis}: everything at once for clients that know that form. */
+    /**
+ * Serves {@code /api} or {@code /apis}, as aggregated discovery if the client accepts that.
+ */
     public Answer.Whole root(boolean core, ApiRequest request) {
         String path = core ? "/api" : "/apis";
         Accept.MediaType form = Accept.parse(request.accept()).json("APIGroupDiscoveryList");
@@ -72,7 +75,9 @@ public final class SelfDescription {
                                         : LegacyDiscovery.groups(kinds)));
     }
 
-    /** {@code /apis/GROUP}. */
+    /**
+ * Serves {@code /apis/GROUP}.
+ */
     public Answer.Whole group(String group) {
         if (group.isEmpty() || !kinds.groups().contains(group)) {
             throw Failures.noSuchPath();
@@ -81,7 +86,9 @@ public final class SelfDescription {
                 "/apis/" + group, key -> Answer.json(200, LegacyDiscovery.group(kinds, group)));
     }
 
-    /** {@code /apis/GROUP/VERSION}, {@code /api/v1}. */
+    /**
+ * Serves {@code /apis/GROUP/VERSION} or {@code /api/v1}.
+ */
     public Answer.Whole resources(String group, String groupVersion) {
         if (!kinds.versions(group).contains(groupVersion)) {
             throw Failures.noSuchPath();
@@ -92,10 +99,9 @@ public final class SelfDescription {
     }
 
     /**
-     * {@code /openapi/v2}, {@code /openapi/v3} and what is below.
-     *
-     * @throws ApiException 404 for documents that there are not
-     */
+ * Serves {@code /openapi/v2}, {@code /openapi/v3} and the documents under the latter.
+ * @throws ApiException 404 for an unknown document
+ */
     public Answer.Whole openApi(ApiRequest request) {
         String path = request.path();
         if (path.equals("/openapi/v2")) {

@@ -5,7 +5,9 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 
-/** The verbs that discovery names. */
+/**
+ * The verbs that API discovery advertises for resources and subresources.
+ */
 final class Verbs {
     private static final List<String> OF_OBJECTS =
             List.of(

@@ -7,20 +7,23 @@ import dev.portolan.api.kube.protocol.Rendering;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code /version}. */
+/**
+ * The renderer of {@code /version}, which {@code kubectl version} prints as the server version.
+ */
 final class VersionDocument {
     private static final Pattern VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\..*");
 
     private VersionDocument() {}
 
     /**
-     * @param gitVersion as {@code v1.32.5}
-     */
+ * Renders the document.
+ * @param gitVersion the Kubernetes version to report, such as {@code v1.32.5}
+ */
     static ObjectNode of(String gitVersion) {
         Matcher parts = VERSION.matcher(gitVersion);
         if (!parts.matches()) {
             throw new IllegalArgumentException(
-                    "a version of Kubernetes is written as v1.32.5, not \"" + gitVersion + "\"");
+                    "expected a Kubernetes version such as v1.32.5, but got \"" + gitVersion + "\"");
         }
         return Rendering.object()
                 .put("major", parts.group(1))

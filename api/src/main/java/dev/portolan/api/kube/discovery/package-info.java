@@ -1,4 +1,6 @@
-/** What the server says of itself: the kinds that it serves, and its version. */
+/**
+ * Kubernetes API discovery: the served groups, versions and resources, the OpenAPI documents, and the server version.
+ */
 @NullMarked
 package dev.portolan.api.kube.discovery;
 

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Sends the parts of one streamed response, one at a time, within the user's share. */
+/**
+ * A sink that writes a streamed response one chunk at a time, within the user's flow-control limit on buffered bytes.
+ */
 final class ConnectionSink implements EventSource.EventSink {
     private final RequestPermit permit;
     private final ResponseWriter writer;
@@ -21,8 +23,9 @@ final class ConnectionSink implements EventSource.EventSink {
     private @Nullable Runnable whenClosed;
 
     /**
-     * @param transport writes one part; called on the event loop
-     */
+ * Creates the sink.
+ * @param transport writes one chunk; called on the event loop
+ */
     ConnectionSink(
             RequestPermit permit, ResponseWriter writer, Function<byte[], Future<?>> transport) {
         this.permit = permit;
@@ -57,7 +60,9 @@ final class ConnectionSink implements EventSource.EventSink {
         }
     }
 
-    /** Says that the connection is gone. */
+    /**
+ * Marks the connection as closed and runs the close action once.
+ */
     void close() {
         Runnable action;
         synchronized (lock) {

@@ -34,14 +34,15 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * One request from its admission to the last byte of its response. It starts on the event loop, and
- * {@link #serve} runs on a virtual thread.
+ * One HTTP request, from flow-control admission to the last byte of its response. The exchange starts on the event loop, and {@link #serve} runs on a virtual thread.
  */
 final class Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final Duration HANDSHAKE_DEADLINE = Duration.ofSeconds(10);
 
-    /** Each ping queues a pong, even if the client reads nothing. */
+    /**
+ * Limits a WebSocket ping flood: each ping queues a pong, even if the client reads nothing.
+ */
     private static final int MAX_FRAMES_WHILE_STALLED = 16;
 
     private final Context context;
@@ -82,8 +83,8 @@ final class Exchange {
     }
 
     /**
-     * Waits for the body and the user's turn, sends the handler's answer, and closes the permit.
-     */
+ * Waits for the body and for flow control, sends the handler's response, and closes the permit.
+ */
     void serve(RequestBody body, Function<byte[], Answer> handler) {
         try (permit) {
             switch (answer(body, handler)) {
@@ -92,7 +93,7 @@ final class Exchange {
                 case Answer.Stream stream when isUpgrade -> streamToWebSocket(stream);
                 case Answer.Stream stream -> streamInChunks(stream);
             }
-            audit.completed(200); // the end of a watch
+            audit.completed(200); // Records the end of a watch.
 
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
@@ -100,7 +101,7 @@ final class Exchange {
             LOG.error("event=response_failed path={}", request.path(), e);
             connection.abort();
         } finally {
-            audit.completed(500); // counts only if no answer was recorded
+            audit.completed(500); // Ignored if a response was already recorded.
             connection.endRequest();
         }
     }
@@ -125,7 +126,9 @@ final class Exchange {
         }
     }
 
-    /** Records an answer before it is sent, so that a client cannot delay or avoid the record. */
+    /**
+ * Audits a response before it is sent, so that a client cannot delay or avoid the record.
+ */
     private Answer audited(Answer answer) {
         switch (answer) {
             case Answer.Whole whole -> audit.completed(whole);
@@ -158,7 +161,7 @@ final class Exchange {
     }
 
     private void send(Answer.Whole whole) throws InterruptedException {
-        audit.completed(whole); // refusals that never reached the handler
+        audit.completed(whole); // Covers rejections that never reached the handler.
 
         permit.buffered(whole.body().length);
         try {
@@ -208,7 +211,7 @@ final class Exchange {
     private HttpServerResponse head(int code, List<Answer.Header> headers) {
         HttpServerResponse response = request.response();
         if (response.closed()) {
-            throw new IllegalStateException("the client has gone");
+            throw new IllegalStateException("the client has disconnected");
         }
         if (isUpgrade) {
             request.resume();
@@ -283,7 +286,9 @@ final class Exchange {
         }
     }
 
-    /** The stream ends in order in every case, and the client resumes at its last event. */
+    /**
+ * Runs a watch. Throttling and shutdown end it cleanly, so that the client resumes from its last event.
+ */
     private void run(Answer.Stream stream, ConnectionSink sink) {
         try {
             stream.source().run(sink);

@@ -7,7 +7,7 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Compresses one response, part by part, at the fastest level as Kubernetes does. For one thread.
+ * A gzip compressor for one response, fed chunk by chunk. Like Kubernetes, it uses the fastest level. Not thread-safe.
  */
 final class GzipEncoder implements AutoCloseable {
     /** Smaller responses are not compressed, as in Kubernetes. */
@@ -23,7 +23,9 @@ final class GzipEncoder implements AutoCloseable {
         }
     }
 
-    /** Returns the compressed bytes that are ready after this part. */
+    /**
+ * Compresses a chunk and returns the output that is ready so far.
+ */
     byte[] encode(byte[] part, boolean isLast) {
         try {
             gzip.write(part);
@@ -48,8 +50,8 @@ final class GzipEncoder implements AutoCloseable {
         }
 
         /**
-         * Replaces the buffer, so that a waiting response keeps none of its largest part's size.
-         */
+ * Returns the pending output and replaces the buffer, so that a stalled response does not retain a large one.
+ */
         byte[] drain() {
             byte[] ready = ((ByteArrayOutputStream) out).toByteArray();
             out = new ByteArrayOutputStream();

@@ -32,8 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Takes requests from the event loop: reads each whole, finds out who sends it, and has it answered
- * elsewhere.
+ * The HTTP entry point of the Kubernetes API. It authenticates each request on the event loop, applies flow control, and runs {@link KubernetesApi} on a virtual thread.
  */
 public final class HttpEdge implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpEdge.class);
@@ -47,8 +46,9 @@ public final class HttpEdge implements AutoCloseable {
     private final ExecutorService threads;
 
     /**
-     * @param name for the threads
-     */
+ * Creates the handler.
+ * @param name the prefix of thread names
+ */
     public HttpEdge(
             Vertx vertx,
             String name,
@@ -130,7 +130,9 @@ public final class HttpEdge implements AutoCloseable {
         return value == null ? "" : value;
     }
 
-    /** Ends what runs, watches among it. */
+    /**
+ * Interrupts running requests, including watches, and waits briefly for them to end.
+ */
     @Override
     public void close() {
         threads.shutdownNow();

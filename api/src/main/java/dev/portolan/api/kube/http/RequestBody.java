@@ -16,9 +16,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Collects a request's body on the event loop, within the size limit and the user's share. */
+/**
+ * A request body that is collected on the event loop, within the size limit and the user's flow-control limit.
+ */
 final class RequestBody {
-    /** As in Kubernetes. */
+    /**
+ * The same limit as in Kubernetes.
+ */
     private static final int MAX_BYTES = 3 * 1024 * 1024;
 
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
@@ -27,11 +31,9 @@ final class RequestBody {
     private RequestBody() {}
 
     /**
-     * Admits the request and starts to read. The body of a refused request is read and dropped, so
-     * that the client sees the answer.
-     *
-     * @param expected false to go on at once with an empty body
-     */
+ * Admits the request and starts reading. The body of a rejected request is read and discarded, so that the client receives the response.
+ * @param expected false to complete immediately with an empty body
+ */
     static RequestBody read(HttpServerRequest request, RequestPermit permit, boolean expected) {
         var body = new RequestBody();
         try {
@@ -52,11 +54,10 @@ final class RequestBody {
     }
 
     /**
-     * Waits for the whole body.
-     *
-     * @throws ApiException 400, 408 or 413
-     * @throws ThrottledException if the user's share is used up
-     */
+ * Waits for the whole body.
+ * @throws ApiException 400 if it is incomplete, 408 on timeout, 413 if it is too large
+ * @throws ThrottledException if the user has reached a flow-control limit
+ */
     byte[] get(Duration timeout) throws InterruptedException {
         try {
             return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

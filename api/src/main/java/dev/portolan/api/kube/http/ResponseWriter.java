@@ -15,8 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Blocking writes of one response, from a virtual thread. If the client does not take one in time,
- * the response is aborted and its buffers are freed.
+ * A blocking writer of one HTTP response, for use on a virtual thread. If a write times out because the client does not read, the response is aborted and its buffers are freed.
  */
 final class ResponseWriter {
     private final Duration timeout;
@@ -35,7 +34,9 @@ final class ResponseWriter {
         this.connection = connection;
     }
 
-    /** Runs a write on the event loop, and returns whether the socket took it. */
+    /**
+ * Runs a write on the event loop, and returns true if it succeeded within the timeout.
+ */
     boolean write(Supplier<Future<?>> write) throws InterruptedException {
         CompletableFuture<Boolean> written = start(write);
         if (isDoneInTime(written)) {
@@ -45,9 +46,11 @@ final class ResponseWriter {
         return false;
     }
 
-    /** Ends the response so that the client cannot take it for complete. */
+    /**
+ * Aborts the response so that the client cannot mistake it for a complete one.
+ */
     void abort() throws InterruptedException {
-        // Other streams of an HTTP/2 connection go on, unless even the reset cannot be sent.
+        // On HTTP/2, reset only this stream. Close the connection if even the reset cannot be sent.
         if (request.version() != HttpVersion.HTTP_2
                 || request.response().ended()
                 || !isDoneInTime(start(() -> request.response().cancel()))) {

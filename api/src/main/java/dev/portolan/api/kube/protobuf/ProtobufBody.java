@@ -13,11 +13,8 @@ import java.time.DateTimeException;
 import java.util.Arrays;
 
 /**
- * A body of {@value #MEDIA_TYPE}: four letters, then an envelope ({@code runtime.Unknown}) that
- * names the kind and holds the object's bytes.
- *
- * @see <a href="https://kubernetes.io/docs/reference/using-api/api-concepts/#protobuf-encoding">
- *     Kubernetes protobuf encoding</a>
+ * The decoder of {@value #MEDIA_TYPE} bodies: a four-byte magic number, then a {@code runtime.Unknown} envelope with the kind and the encoded object.
+ * @see <a href="https://kubernetes.io/docs/reference/using-api/api-concepts/#protobuf-encoding">Kubernetes protobuf encoding</a>
  */
 public final class ProtobufBody {
     public static final String MEDIA_TYPE = "application/vnd.kubernetes.protobuf";
@@ -26,15 +23,13 @@ public final class ProtobufBody {
     private ProtobufBody() {}
 
     /**
-     * The object in a body, as JSON.
-     *
-     * @throws ApiException 400 when it does not parse, 415 for a kind that is not known in this
-     *     form
-     */
+ * Returns the object in a body as JSON.
+ * @throws ApiException 400 if the body is malformed, 415 if its kind has no protobuf descriptor
+ */
     public static ObjectNode read(byte[] body) {
         if (body.length < MAGIC.length
                 || !Arrays.equals(MAGIC, 0, MAGIC.length, body, 0, MAGIC.length)) {
-            throw Failures.badRequest("the body is no Kubernetes protobuf: it must begin with k8s");
+            throw Failures.badRequest("the body is not Kubernetes protobuf: it must start with the magic number k8s");
         }
         try {
             Message envelope =

@@ -20,14 +20,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Messages of Kubernetes as the JSON of its API. A Go client writes every field that is no pointer,
- * also where its JSON leaves it out for being zero; so zeros are left out here as well, but for
- * those fields that are pointers and whose zero says something.
+ * A converter from Kubernetes protobuf messages to the API's JSON.
+ * 
+ * <p>Go clients encode every non-pointer field in protobuf, including zero values that {@code omitempty} drops from JSON. The converter therefore drops zero values, except in known pointer fields.
  */
 final class ProtobufJson {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    /** Messages that are parts of the object around them in JSON. */
+    /**
+ * Fields whose content is inlined into the parent object in JSON.
+ */
     static final Set<String> INLINE =
             Set.of(
                     "volumeSource",
@@ -37,10 +39,14 @@ final class ProtobufJson {
                     "localObjectReference",
                     "ingressRuleValue");
 
-    /** The one field that has another name in JSON. */
+    /**
+ * The JSON names that differ from their protobuf names.
+ */
     private static final Map<String, String> RENAMED = Map.of("aPIGroup", "apiGroup");
 
-    /** Fields that tell zero, false or empty from absent. */
+    /**
+ * Fields that are pointers in Go, so that zero, false or empty differs from absent.
+ */
     private static final Set<String> ZERO_COUNTS =
             Set.of(
                     "activeDeadlineSeconds",
@@ -92,8 +98,9 @@ final class ProtobufJson {
     private ProtobufJson() {}
 
     /**
-     * @throws InvalidProtocolBufferException when JSON in it does not parse
-     */
+ * Converts a message to a JSON object.
+ * @throws InvalidProtocolBufferException if embedded JSON is malformed
+ */
     static ObjectNode object(Message message) throws InvalidProtocolBufferException {
         ObjectNode object = NODES.objectNode();
         for (var entry : message.getAllFields().entrySet()) {
@@ -203,7 +210,7 @@ final class ProtobufJson {
             return BoundedParser.json(bytes.toByteArray());
         } catch (JsonProcessingException e) {
             throw new InvalidProtocolBufferException(
-                    "JSON in it does not parse: " + e.getOriginalMessage());
+                    "malformed embedded JSON: " + e.getOriginalMessage());
         } catch (IOException e) {
             throw new InvalidProtocolBufferException(e);
         }

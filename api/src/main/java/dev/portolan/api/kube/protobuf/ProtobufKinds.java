@@ -17,20 +17,23 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Kubernetes' messages, from a set of descriptors that this module carries ({@code
- * ProtobufDescriptors} in its tests makes it).
+ * The protobuf descriptors of the built-in Kubernetes kinds, loaded from a bundled descriptor set. The test class {@code ProtobufDescriptors} generates that file.
  */
 final class ProtobufKinds {
     static final String RESOURCE = "kubernetes-descriptors.binpb.gz";
     static final String META = "k8s.io.apimachinery.pkg.apis.meta.v1.";
     private static final Map<String, Descriptor> MESSAGES = load();
 
-    /** What every body is wrapped in. */
+    /**
+ * The message that wraps every protobuf body.
+ */
     static final Descriptor ENVELOPE = message("k8s.io.apimachinery.pkg.runtime.Unknown");
 
     private ProtobufKinds() {}
 
-    /** The message of a kind. Options of verbs are of every group, and defined in one place. */
+    /**
+ * Finds the descriptor of a kind. Kinds such as DeleteOptions are valid in every group, but defined only in {@code meta.v1}.
+ */
     static Optional<Descriptor> find(String apiVersion, String kind) {
         int slash = apiVersion.indexOf('/');
         String group = slash < 0 ? "core" : apiVersion.substring(0, slash).split("\\.", 2)[0];
@@ -43,8 +46,9 @@ final class ProtobufKinds {
     }
 
     /**
-     * @throws NullPointerException when there is none of that name
-     */
+ * Returns the descriptor with a fully qualified name.
+ * @throws NullPointerException if the name is unknown
+ */
     static Descriptor message(String name) {
         return Objects.requireNonNull(MESSAGES.get(name), name);
     }
@@ -70,7 +74,7 @@ final class ProtobufKinds {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + RESOURCE, e);
         } catch (DescriptorValidationException e) {
-            throw new IllegalStateException(RESOURCE + " is not in the order of its imports", e);
+            throw new IllegalStateException(RESOURCE + " is invalid: each file must come after its imports", e);
         }
     }
 }

@@ -13,7 +13,7 @@ import dev.portolan.api.schema.TreeLimits;
 import java.io.IOException;
 
 /**
- * Counts the values of a message before it is parsed: two bytes on the wire can take 200 in memory.
+ * A parser for untrusted protobuf. It checks the depth and the number of values before building a message, because two bytes on the wire can take 200 in memory.
  */
 final class ProtobufLimits {
     private int values;
@@ -21,8 +21,9 @@ final class ProtobufLimits {
     private ProtobufLimits() {}
 
     /**
-     * @throws IOException if the message is malformed or breaks {@link TreeLimits}
-     */
+ * Parses a message.
+ * @throws IOException if the message is malformed or exceeds {@link TreeLimits}
+ */
     static Message parse(Descriptor type, ByteString bytes) throws IOException {
         new ProtobufLimits().scan(type, bytes.newCodedInput(), 0);
         return DynamicMessage.parseFrom(type, bytes);

@@ -1,7 +1,5 @@
 /**
- * Bodies in Kubernetes' protobuf form, read as the JSON that they stand for: kubectl's generators
- * ({@code create deployment}, {@code auth can-i}) and Helm send them without asking whether they
- * are understood. Answers are always JSON.
+ * Conversion of Kubernetes protobuf request bodies to JSON. Helm and some kubectl commands ({@code create deployment}, {@code auth can-i}) send protobuf without negotiating. Responses are always JSON.
  */
 @NullMarked
 package dev.portolan.api.kube.protobuf;

@@ -8,12 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a client is willing to read, in its order.
- *
- * @param types each with its parameters, as {@code application/json;as=Table;v=v1;g=meta.k8s.io}
+ * A parsed HTTP {@code Accept} header.
+ * @param types the media types in the client's order, such as {@code application/json;as=Table;v=v1;g=meta.k8s.io}
  */
 public record Accept(List<MediaType> types) {
-    /** One media type. */
+    /**
+ * A media type with its parameters. The name is in lower case.
+ */
     public record MediaType(String name, Map<String, String> parameters) {
         static MediaType parse(String text) {
             String[] parts = text.split(";", -1);
@@ -25,7 +26,9 @@ public record Accept(List<MediaType> types) {
             return new MediaType(parts[0].trim().toLowerCase(Locale.ROOT), Map.copyOf(parameters));
         }
 
-        /** The value of a parameter, or an empty string. */
+        /**
+ * Returns the value of a parameter, or an empty string if it is absent.
+ */
         public String parameter(String key) {
             return parameters.getOrDefault(key, "");
         }
@@ -39,7 +42,9 @@ public record Accept(List<MediaType> types) {
         types = List.copyOf(types);
     }
 
-    /** Reads the header; an empty one takes JSON. */
+    /**
+ * Parses a header value. An empty value means JSON.
+ */
     public static Accept parse(String header) {
         List<MediaType> types =
                 Arrays.stream(header.split(","))
@@ -50,11 +55,10 @@ public record Accept(List<MediaType> types) {
     }
 
     /**
-     * The first that asks for JSON, plain or as another form ({@code as=Table}) that is among
-     * {@code forms}.
-     *
-     * @throws ApiException 406 when there is none
-     */
+ * Returns the first media type that allows JSON and requests no unsupported conversion.
+ * @param forms the supported values of the {@code as} parameter, such as {@code Table}
+ * @throws ApiException 406 if no media type qualifies
+ */
     public MediaType json(String... forms) {
         return types.stream()
                 .filter(MediaType::isJson)
@@ -65,7 +69,9 @@ public record Accept(List<MediaType> types) {
                 .orElseThrow(() -> Failures.notAcceptable(Answer.JSON));
     }
 
-    /** The first of this name, if there is one. */
+    /**
+ * Returns the first entry with the given name.
+ */
     public Optional<MediaType> named(String name) {
         return types.stream().filter(type -> type.name().equals(name)).findFirst();
     }

@@ -9,10 +9,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** What a request is answered with. */
+/**
+ * A response of the Kubernetes API, independent of the transport: a buffered body, a chunked list or a watch stream.
+ */
 public sealed interface Answer {
-    /** A whole answer. */
-    @SuppressWarnings("ArrayRecordComponent") // Answers are never compared, and bodies not copied.
+    /**
+ * A response whose entire body is in memory.
+ */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared; the array avoids a copy.
     record Whole(int code, List<Header> headers, byte[] body) implements Answer {
         public Whole {
             headers = List.copyOf(headers);
@@ -24,7 +28,9 @@ public sealed interface Answer {
             return new Whole(code, more, body);
         }
 
-        /** The same with a {@code Warning: 299} header for each text, as kubectl prints them. */
+        /**
+ * Returns a copy with {@code Warning: 299} headers, which kubectl prints. Their number and length are limited.
+ */
         public Whole withWarnings(List<String> warnings) {
             Whole answer = this;
             for (String warning : warnings.stream().limit(Header.MAX_WARNINGS).toList()) {
@@ -35,18 +41,22 @@ public sealed interface Answer {
     }
 
     /**
-     * A 200 response that is too large to hold in memory. Each part is encoded when it is taken.
-     */
+ * A 200 response that is too large to buffer. Each chunk is encoded on demand.
+ */
     record Chunked(List<Header> headers, Iterator<byte[]> parts) implements Answer {
         public Chunked {
             headers = List.copyOf(headers);
         }
     }
 
-    /** A stream of events that goes on until one side ends it. */
+    /**
+ * A stream of watch events that lasts until either side closes it.
+ */
     record Stream(String contentType, EventSource source) implements Answer {}
 
-    /** One header of an answer. */
+    /**
+ * An HTTP response header.
+ */
     record Header(String name, String value) {
         private static final int MAX_WARNINGS = 32;
         private static final int MAX_WARNING_LENGTH = 1024;
@@ -72,7 +82,9 @@ public sealed interface Answer {
         return json(code, body.node());
     }
 
-    /** Returns a 200 response from at least one part of JSON text; a single part is sent whole. */
+    /**
+ * Returns a 200 response from one or more chunks of JSON. A single chunk is sent as a buffered response.
+ */
     static Answer json(Iterator<byte[]> parts, boolean isSinglePart, List<String> warnings) {
         Whole whole =
                 bytes(200, JSON, isSinglePart ? parts.next() : new byte[0]).withWarnings(warnings);

@@ -1,6 +1,8 @@
 package dev.portolan.api.kube.protocol;
 
-/** A request that is refused, with the Status that says so. */
+/**
+ * The rejection of an API request, with the Status to send to the client.
+ */
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

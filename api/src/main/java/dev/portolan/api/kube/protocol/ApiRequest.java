@@ -8,17 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One request as it came over HTTP, read whole.
- *
- * @param method in capitals
- * @param path decoded, without the query
+ * An authenticated HTTP request with its complete body.
+ * @param method the HTTP method in upper case
+ * @param path the decoded path, without the query
  * @param query the decoded parameters, each with its values in order
- * @param accept the header of that name; empty for anything
- * @param contentType the header of that name; empty where there is none
- * @param userAgent what the client calls itself; empty where it does not say
- * @param body empty where there is none
+ * @param accept the {@code Accept} header, or empty
+ * @param contentType the {@code Content-Type} header, or empty
+ * @param userAgent the {@code User-Agent} header, or empty
+ * @param body the request body, possibly empty
  */
-@SuppressWarnings("ArrayRecordComponent") // Requests are never compared, and bodies not copied.
+@SuppressWarnings("ArrayRecordComponent") // Never compared; the array avoids a copy.
 public record ApiRequest(
         String method,
         String path,
@@ -32,7 +31,9 @@ public record ApiRequest(
         query = Map.copyOf(query);
     }
 
-    /** The first value of a parameter, if it is there and not empty. */
+    /**
+ * Returns the first value of a query parameter, unless it is absent or empty.
+ */
     public Optional<String> parameter(String name) {
         List<String> values = query.getOrDefault(name, List.of());
         return values.isEmpty() || values.getFirst().isEmpty()
@@ -40,7 +41,9 @@ public record ApiRequest(
                 : Optional.of(values.getFirst());
     }
 
-    /** Whether a parameter is given as true; {@code 1} counts as true and a bare name does too. */
+    /**
+ * Returns true if a boolean query parameter is set, as in {@code ?watch=true}, {@code ?watch=1} or {@code ?watch}.
+ */
     public boolean flag(String name) {
         return isTrue(query.getOrDefault(name, List.of()));
     }
@@ -56,12 +59,16 @@ public record ApiRequest(
         };
     }
 
-    /** The same request by somebody else. */
+    /**
+ * Returns a copy with another caller, for impersonation.
+ */
     public ApiRequest by(Identity other) {
         return new ApiRequest(method, path, query, accept, contentType, userAgent, body, other);
     }
 
-    /** The same request with one parameter set. */
+    /**
+ * Returns a copy in which a query parameter has the given value.
+ */
     public ApiRequest withParameter(String name, String value) {
         Map<String, List<String>> changed = new HashMap<>(query);
         changed.put(name, List.of(value));

@@ -1,12 +1,10 @@
 package dev.portolan.api.kube.protocol;
 
 /**
- * One thing that is wrong with an object, as a cause in a Status.
- *
- * @param reason {@code FieldValueInvalid}, {@code FieldValueRequired}, {@code
- *     FieldValueNotSupported}, …
- * @param field its path, as {@code spec.replicas.mode}
- * @param message what is wrong, for the author of the manifest
+ * One field error in the {@code details.causes} of a Kubernetes Status. Long texts are abbreviated.
+ * @param reason the error type, such as {@code FieldValueInvalid} or {@code FieldValueRequired}
+ * @param field the field path, such as {@code spec.replicas.mode}
+ * @param message an explanation for the author of the manifest
  */
 public record Cause(String reason, String field, String message) {
     private static final int MAX_LENGTH = 2048;

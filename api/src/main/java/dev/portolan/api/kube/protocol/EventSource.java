@@ -3,24 +3,25 @@ package dev.portolan.api.kube.protocol;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Sends a stream of events. Runs on a virtual thread of its own until the stream is over. */
+/**
+ * The producer of a watch response. Each source runs on its own virtual thread until the stream ends.
+ */
 @FunctionalInterface
 public interface EventSource {
     /**
-     * Sends events until there are no more or the sink is closed.
-     *
-     * @throws InterruptedException when the server closes
-     */
+ * Sends events until the watch ends or the sink is closed.
+ * @throws InterruptedException if the server shuts down
+ */
     void run(EventSink sink) throws InterruptedException;
 
-    /** Where the events of one watch go: a chunked answer or a WebSocket. */
+    /**
+ * The destination of watch events: a chunked HTTP response or a WebSocket.
+ */
     interface EventSink {
         /**
-         * Sends one event, JSON without a line end, and waits until the connection has taken it.
-         *
-         * @return false when the other side is gone or takes nothing for too long: the stream is
-         *     over
-         */
+ * Sends one event, given as JSON without a newline, and blocks until it is written.
+ * @return false if the client has disconnected or the write timed out, which ends the stream
+ */
         default boolean send(byte[] event) throws InterruptedException {
             return send(() -> Optional.of(event));
         }
@@ -33,8 +34,8 @@ public interface EventSource {
         boolean send(Supplier<Optional<byte[]>> encoder) throws InterruptedException;
 
         /**
-         * Calls {@code action} once, when the other side goes; at once where it has gone already.
-         */
+ * Runs {@code action} once when the client disconnects, or immediately if it already has.
+ */
         void onClose(Runnable action);
     }
 }

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A refusal as Kubernetes words it: a Status document.
- *
- * @param reason machine-readable, one word
- * @param message for people
- * @param retryAfterSeconds when the caller may try again
+ * A Kubernetes {@code Status} that reports a failed request. The message and the list of causes are limited in length.
+ * @param code the HTTP status code
+ * @param reason a machine-readable reason, such as {@code NotFound}
+ * @param message a human-readable description
+ * @param retryAfterSeconds the delay before the client should retry
  */
 public record Failure(
         int code,
@@ -21,9 +21,8 @@ public record Failure(
         List<Cause> causes,
         OptionalInt retryAfterSeconds) {
     /**
-     * The object concerned; empty fields where there is none. {@code kind} is the plural, but for
-     * invalid objects.
-     */
+ * The object that the failure concerns. As in Kubernetes, {@code kind} holds the plural resource name, except in validation errors.
+ */
     public record Subject(String group, String kind, String name) {
         public static final Subject NONE = new Subject("", "", "");
     }
@@ -36,7 +35,9 @@ public record Failure(
         causes = causes.stream().limit(MAX_CAUSES).toList();
     }
 
-    /** Cuts out the middle, since a message quotes the input first and explains last. */
+    /**
+ * Shortens a text by removing its middle, because messages quote the input first and explain last.
+ */
     public static String abbreviate(String text, int maxLength) {
         int half = (maxLength - 3) / 2;
         return text.length() <= maxLength
@@ -60,7 +61,6 @@ public record Failure(
         return new Failure(code, reason, message, subject, causes, OptionalInt.of(seconds));
     }
 
-    /** The Status document. */
     public ObjectNode toStatus() {
         ObjectNode status = Rendering.typed("v1", "Status");
         status.put("status", "Failure");
@@ -87,7 +87,9 @@ public record Failure(
         return status;
     }
 
-    /** The whole answer, with {@code Retry-After} where the caller is to come back. */
+    /**
+ * Returns the HTTP response, with a {@code Retry-After} header if a delay is set.
+ */
     public Answer.Whole toAnswer() {
         Answer.Whole answer = Answer.json(code, toStatus());
         return retryAfterSeconds.isPresent()

@@ -7,7 +7,9 @@ import dev.portolan.model.resource.StoreException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The refusals that a Kubernetes API knows, in the words that its clients look for. */
+/**
+ * Factories for the standard Kubernetes API errors. Reasons and messages follow kube-apiserver, because clients match on them.
+ */
 public final class Failures {
     private static final int RETRY_SECONDS = 1;
 
@@ -25,7 +27,6 @@ public final class Failures {
         return new ApiException(new Failure(401, "Unauthorized", "Unauthorized"));
     }
 
-    /** No such path. */
     public static ApiException noSuchPath() {
         return new ApiException(
                 new Failure(404, "NotFound", "the server could not find the requested resource"));
@@ -51,7 +52,9 @@ public final class Failures {
                         .about(subject(key)));
     }
 
-    /** An update with a stale resourceVersion. */
+    /**
+ * Returns the 409 error for an optimistic concurrency conflict.
+ */
     public static ApiException modified(ResourceKey key) {
         return conflict(
                 key,
@@ -65,7 +68,9 @@ public final class Failures {
                         .about(subject(key)));
     }
 
-    /** An object that breaks rules. */
+    /**
+ * Returns the 422 error for an object that fails validation.
+ */
     public static ApiException invalid(String group, String kind, String name, List<Cause> causes) {
         String list =
                 causes.stream()
@@ -117,12 +122,14 @@ public final class Failures {
         return new Failure(500, "InternalError", "Internal error occurred: " + what);
     }
 
-    /** What the store's refusal is over HTTP. */
+    /**
+ * Maps a store error to a Status.
+ */
     public static Failure of(StoreException e) {
         String message = String.valueOf(e.getMessage());
         return switch (e.reason()) {
             case UNAVAILABLE, CLOSED ->
-                    new Failure(503, "ServiceUnavailable", "nothing was done: " + message)
+                    new Failure(503, "ServiceUnavailable", "the request had no effect: " + message)
                             .retryAfter(RETRY_SECONDS);
             case AMBIGUOUS ->
                     new Failure(

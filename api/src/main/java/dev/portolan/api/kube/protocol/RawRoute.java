@@ -1,24 +1,25 @@
 package dev.portolan.api.kube.protocol;
 
 /**
- * A path outside the Kubernetes API that the same server answers, for callers who have proven who
- * they are.
- *
- * @param prefix as {@code /portolan/v1/}; the longest one that fits a path counts
+ * An additional endpoint on the API server, outside the Kubernetes API. RBAC authorizes it as a non-resource URL.
+ * @param prefix a path prefix such as {@code /portolan/v1/}; the longest matching prefix wins
  */
 public record RawRoute(String prefix, Handler handler) {
-    /** Answers a request. Called on a virtual thread: it may block. */
+    /**
+ * The handler of a route. It runs on a virtual thread and may block.
+ */
     @FunctionalInterface
     public interface Handler {
         /**
-         * @throws ApiException for a refusal
-         */
+ * Returns the response to a request.
+ * @throws ApiException to reject the request
+ */
         Answer handle(ApiRequest request);
     }
 
     public RawRoute {
         if (!prefix.startsWith("/")) {
-            throw new IllegalArgumentException("a route's prefix starts with '/': " + prefix);
+            throw new IllegalArgumentException("a route prefix must start with '/': " + prefix);
         }
     }
 }

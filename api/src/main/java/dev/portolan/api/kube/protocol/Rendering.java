@@ -8,19 +8,22 @@ import dev.portolan.model.resource.Json;
 import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
-/** Stored objects as clients see them, without copying what does not change. */
+/**
+ * Builders for the JSON trees of responses. Stored objects are rendered as shallow copies.
+ */
 public final class Rendering {
     private Rendering() {}
 
     /**
-     * The object with its resourceVersion. What is below {@code metadata}'s fields is shared: for
-     * writing out only.
-     */
+ * Returns the object with its resourceVersion. Only the root and {@code metadata} are copied; do not modify deeper nodes.
+ */
     public static ObjectNode of(StoredObject object) {
         return at(object, object.revision());
     }
 
-    /** As {@link #of}, with the resourceVersion of another change: that of a removal. */
+    /**
+ * Like {@link #of}, but with the given resourceVersion, such as that of a deletion.
+ */
     public static ObjectNode at(StoredObject object, Revision revision) {
         ObjectNode root = object();
         root.setAll((ObjectNode) object.content().node());
@@ -28,7 +31,7 @@ public final class Rendering {
         if (root.get("metadata") instanceof ObjectNode stored) {
             metadata.setAll(stored);
         }
-        // A dry run's object has none.
+        // An object created in a dry run has no revision.
         if (revision.isAfter(Revision.ZERO)) {
             metadata.put("resourceVersion", revision.toString());
         }
@@ -36,12 +39,13 @@ public final class Rendering {
         return root;
     }
 
-    /** An empty object. */
     public static ObjectNode object() {
         return Json.mapper().createObjectNode();
     }
 
-    /** An object of a list kind, with an empty {@code metadata}. */
+    /**
+ * Returns a new object with {@code kind}, {@code apiVersion} and empty {@code metadata}.
+ */
     public static ObjectNode typed(String apiVersion, String kind) {
         ObjectNode root = object();
         root.put("kind", kind);
@@ -50,12 +54,14 @@ public final class Rendering {
         return root;
     }
 
-    /** UTF-8 JSON. */
+    /**
+ * Serializes a tree as UTF-8 JSON.
+ */
     public static byte[] bytes(JsonNode node) {
         try {
             return Json.mapper().writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree that does not serialise", e);
+            throw new IllegalStateException("cannot serialize the response as JSON", e);
         }
     }
 }

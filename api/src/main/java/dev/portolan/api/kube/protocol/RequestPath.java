@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A path of the Kubernetes API, taken apart. */
+/**
+ * A parsed URL path of the Kubernetes API.
+ */
 public sealed interface RequestPath {
     /** {@code /api}: the versions of the core group. */
     record CoreVersions() implements RequestPath {}
@@ -21,12 +23,10 @@ public sealed interface RequestPath {
     record Resources(String group, String version) implements RequestPath {}
 
     /**
-     * A collection ({@code name} empty), an object, or a part of one.
-     *
-     * @param namespace {@link Namespace#NONE} for cluster-scoped objects and for lists over all
-     *     namespaces
-     * @param watched whether it is the older form of a watch, {@code /api/v1/watch/…}
-     */
+ * The path of a collection (empty {@code name}), an object or a subresource.
+ * @param namespace {@link Namespace#NONE} for cluster-scoped objects and for lists across all namespaces
+ * @param watched true for the deprecated form {@code /api/v1/watch/...}
+ */
     record Resource(
             String group,
             String version,
@@ -41,7 +41,9 @@ public sealed interface RequestPath {
         }
     }
 
-    /** The path's meaning, if it is below {@code /api} or {@code /apis}. */
+    /**
+ * Parses a path. Returns empty unless it is a well-formed path under {@code /api} or {@code /apis}.
+ */
     static Optional<RequestPath> parse(String path) {
         List<String> steps =
                 Arrays.stream(path.split("/")).filter(step -> !step.isEmpty()).toList();
@@ -94,9 +96,8 @@ public sealed interface RequestPath {
     }
 
     /**
-     * {@code /api/v1/namespaces/x/status} and {@code /finalize} are parts of a namespace, not
-     * collections in it.
-     */
+ * Returns true for {@code /api/v1/namespaces/NAME/status} and {@code .../finalize}, which look like collections but are subresources of the Namespace.
+ */
     private static boolean isNamespacePart(String group, List<String> steps) {
         return group.isEmpty()
                 && steps.size() == 3

@@ -1,6 +1,5 @@
 /**
- * The words of the Kubernetes API over HTTP: requests, answers, paths, media types and the Status
- * of a failure.
+ * The HTTP-level types of the Kubernetes API: requests, responses, paths, media types and Status errors.
  */
 @NullMarked
 package dev.portolan.api.kube.protocol;

@@ -10,11 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Where the next page of a list begins: after an object, as things were at a revision. Opaque to
- * clients.
- *
- * @param namespace of the last object that was sent
- * @param name of the last object that was sent
+ * The {@code continue} token of a paginated list, opaque to clients.
+ * @param revision the revision at which all pages are read
+ * @param namespace the namespace of the last object sent
+ * @param name the name of the last object sent
  */
 public record ContinueToken(Revision revision, Namespace namespace, String name) {
     private static final String FORMAT = "1";
@@ -24,8 +23,9 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
     }
 
     /**
-     * @throws ApiException 400 when it is not one of ours
-     */
+ * Decodes a token.
+ * @throws ApiException 400 if it is malformed
+ */
     public static ContinueToken parse(String text) {
         try {
             String[] parts =
@@ -41,6 +41,9 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
         throw notOurs();
     }
 
+/**
+ * Returns true if the key belongs to a later page.
+ */
     public boolean isBefore(ResourceKey key) {
         int byNamespace = namespace.compareTo(key.namespace());
         return byNamespace < 0 || (byNamespace == 0 && name.compareTo(key.name()) < 0);
@@ -56,6 +59,6 @@ public record ContinueToken(Revision revision, Namespace namespace, String name)
 
     private static ApiException notOurs() {
         return Failures.badRequest(
-                "continue key is not valid: it is not one that this server gave");
+                "continue key is not valid: pass metadata.continue of the previous page unchanged");
     }
 }

@@ -13,13 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A selection of objects by their fields: all terms must hold. */
+/**
+ * A Kubernetes field selector. An object matches if it satisfies all terms.
+ */
 public record FieldSelector(List<Term> terms) {
     public static final FieldSelector EVERYTHING = new FieldSelector(List.of());
 
     private static final Set<String> FOR_ALL = Set.of("metadata.name", "metadata.namespace");
 
-    /** What else can be selected by, as in Kubernetes. */
+    /**
+ * Additional selectable fields of particular resources, as in Kubernetes.
+ */
     private static final Map<ResourceType, Set<String>> FOR_SOME =
             Map.of(
                     ResourceType.EVENTS,
@@ -55,7 +59,9 @@ public record FieldSelector(List<Term> terms) {
                     ResourceType.REPLICA_SETS,
                     Set.of("status.replicas"));
 
-    /** {@code path=value} or {@code path!=value}; a field that is not there is empty. */
+    /**
+ * A term {@code path=value} or {@code path!=value}. A missing field compares as the empty string.
+ */
     public record Term(List<String> path, boolean equal, String value) {
         public Term {
             path = List.copyOf(path);
@@ -76,8 +82,9 @@ public record FieldSelector(List<Term> terms) {
     }
 
     /**
-     * @throws ApiException 400 when it does not parse, or the type cannot be selected by a field
-     */
+ * Parses a {@code fieldSelector} parameter.
+ * @throws ApiException 400 if it is malformed or uses a field that the type does not support
+ */
     public static FieldSelector parse(String text, ResourceType type) {
         List<Term> terms = new ArrayList<>();
         for (String part : Selection.bounded(List.of(text.split(",")))) {
@@ -88,7 +95,9 @@ public record FieldSelector(List<Term> terms) {
         return new FieldSelector(terms);
     }
 
-    /** The name that objects must have, if the selector names one. */
+    /**
+ * Returns the value of a {@code metadata.name=...} term, if there is one.
+ */
     public Optional<String> name() {
         return terms.stream()
                 .filter(term -> term.equal() && term.path().equals(List.of("metadata", "name")))

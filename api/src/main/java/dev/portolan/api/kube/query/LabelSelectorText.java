@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads label selectors as kubectl's {@code -l} has them: {@code app=web,tier in (a, b),!canary}.
+ * A parser for the label selector syntax of {@code kubectl -l}, such as {@code app=web,tier in (a, b),!canary}.
  */
 public final class LabelSelectorText {
     private static final String KEY = "([A-Za-z0-9][A-Za-z0-9_./-]*)";
@@ -26,8 +26,9 @@ public final class LabelSelectorText {
     private LabelSelectorText() {}
 
     /**
-     * @throws ApiException 400 naming the part that does not parse
-     */
+ * Parses a selector.
+ * @throws ApiException 400, naming the malformed term
+ */
     public static LabelSelector parse(String text) {
         List<Requirement> requirements = new ArrayList<>();
         for (String part : Selection.bounded(splitOutsideSets(text))) {

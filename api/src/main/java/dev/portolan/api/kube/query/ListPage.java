@@ -13,10 +13,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One page of a list.
- *
- * @param next where the next page begins, if there is one
- * @param remaining how many objects follow; empty where that is not known
+ * One page of a list response.
+ * @param next the token for the next page; empty on the last page
+ * @param remaining the number of objects after this page; empty on the last page and if a selector is used
  */
 public record ListPage(
         Revision revision,
@@ -28,12 +27,11 @@ public record ListPage(
     }
 
     /**
-     * Cuts a page out of all objects.
-     *
-     * @param all the collection at one revision, in the order of keys
-     * @param after where the page before ended
-     * @param limit the most objects; 0 for all
-     */
+ * Selects one page of matching objects.
+ * @param all the whole collection at one revision, sorted by key
+ * @param after the token from the previous page
+ * @param limit the maximum number of objects; 0 for no limit
+ */
     public static ListPage cut(
             ResourceList all, Selection selection, Optional<ContinueToken> after, int limit) {
         List<StoredObject> items = new ArrayList<>();
@@ -63,8 +61,9 @@ public record ListPage(
     }
 
     /**
-     * @throws ApiException 400 when the limit is not a whole number
-     */
+ * Returns the {@code limit} parameter, or 0 for no limit.
+ * @throws ApiException 400 if it is not an integer
+ */
     public static int limit(ApiRequest request) {
         String text = request.parameter("limit").orElse("0");
         try {

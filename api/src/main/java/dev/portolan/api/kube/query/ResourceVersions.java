@@ -8,18 +8,24 @@ import dev.portolan.model.resource.Revision;
 
 import java.util.Optional;
 
-/** The meaning of {@code resourceVersion} and {@code resourceVersionMatch} in a read. */
+/**
+ * The interpretation of the {@code resourceVersion} and {@code resourceVersionMatch} parameters of a read.
+ */
 public final class ResourceVersions {
     private ResourceVersions() {}
 
-    /** How fresh a get or list must be: the newest, where nothing is said. */
+    /**
+ * Returns the consistency of a get or list: linearizable by default, local for resourceVersion 0, and otherwise not older than the given version.
+ */
     public static ReadLevel level(ApiRequest request) {
         return request.parameter("resourceVersion")
                 .map(ResourceVersions::level)
                 .orElse(ReadLevel.LINEARIZABLE);
     }
 
-    /** The revision that a list must be of, where it asks for exactly one. */
+    /**
+ * Returns the revision that a list requests with {@code resourceVersionMatch=Exact}.
+ */
     public static Optional<Revision> exact(ApiRequest request) {
         String match = request.parameter("resourceVersionMatch").orElse("");
         return switch (match) {
@@ -42,8 +48,9 @@ public final class ResourceVersions {
     }
 
     /**
-     * @throws ApiException 400 when it is not a whole number
-     */
+ * Parses a resourceVersion.
+ * @throws ApiException 400 if it is not a non-negative integer
+ */
     public static Revision parse(String text) {
         try {
             return Revision.parse(text);

@@ -9,7 +9,9 @@ import dev.portolan.model.resource.ResourceType;
 
 import java.util.List;
 
-/** The label and field selectors of a request for a collection. */
+/**
+ * The label selector and field selector of a list, watch or deletecollection request.
+ */
 public record Selection(LabelSelector labels, FieldSelector fields) {
     private static final int MAX_TERMS = 100;
 
@@ -17,8 +19,9 @@ public record Selection(LabelSelector labels, FieldSelector fields) {
             new Selection(LabelSelector.EVERYTHING, FieldSelector.EVERYTHING);
 
     /**
-     * @throws ApiException 400 when a selector does not parse
-     */
+ * Parses the selectors of a request.
+ * @throws ApiException 400 if one is malformed
+ */
     public static Selection of(ApiRequest request, ResourceType type) {
         return new Selection(
                 request.parameter("labelSelector")
@@ -29,7 +32,9 @@ public record Selection(LabelSelector labels, FieldSelector fields) {
                         .orElse(FieldSelector.EVERYTHING));
     }
 
-    /** Returns the terms of a selector, or refuses with 400 if they are too many. */
+    /**
+ * Returns the terms unchanged, or rejects the request with 400 if there are too many.
+ */
     static List<String> bounded(List<String> terms) {
         if (terms.size() > MAX_TERMS) {
             throw Failures.badRequest(

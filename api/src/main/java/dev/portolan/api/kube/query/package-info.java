@@ -1,4 +1,6 @@
-/** What a read asks for: selectors, pages, and how fresh the answer must be. */
+/**
+ * The options of get, list and watch requests: selectors, pagination and resourceVersion semantics.
+ */
 @NullMarked
 package dev.portolan.api.kube.query;
 

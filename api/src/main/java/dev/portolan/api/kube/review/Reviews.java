@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What somebody may do: SelfSubjectAccessReview, SelfSubjectRulesReview and SelfSubjectReview,
- * which {@code kubectl auth} asks, and SubjectAccessReview, by which a program asks for its users.
- * All of version 1; answered and never stored.
+ * The handler for the {@code v1} review resources, which are evaluated and never stored.
+ * 
+ * <p>{@code kubectl auth} uses SelfSubjectAccessReview, SelfSubjectRulesReview and SelfSubjectReview. Programs check their users' permissions with SubjectAccessReview and LocalSubjectAccessReview.
  */
 public final class Reviews {
     private static final String AUTHORIZATION = "authorization.k8s.io";
@@ -39,11 +39,9 @@ public final class Reviews {
     }
 
     /**
-     * The answer, if the path is that of such a question.
-     *
-     * @throws ApiException when it is not asked by POST, the body does not parse, or somebody asks
-     *     for others without the right to
-     */
+ * Evaluates a review, or returns empty if the path names another resource.
+ * @throws ApiException if the method is not POST, the body is malformed, or the caller may not review other users
+ */
     public Optional<Answer> answer(RequestPath.Resource path, ApiRequest request) {
         if (!path.version().equals("v1")) {
             return Optional.empty();

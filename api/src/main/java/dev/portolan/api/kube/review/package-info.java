@@ -1,4 +1,6 @@
-/** Questions that a caller asks about itself: objects that are answered and never stored. */
+/**
+ * The review resources behind {@code kubectl auth can-i} and {@code whoami}. They are evaluated on creation and never stored.
+ */
 @NullMarked
 package dev.portolan.api.kube.review;
 

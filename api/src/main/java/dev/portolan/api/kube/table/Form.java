@@ -4,15 +4,18 @@ import dev.portolan.api.kube.protocol.Accept;
 import dev.portolan.api.kube.protocol.ApiException;
 import dev.portolan.api.kube.protocol.ApiRequest;
 
-/** The form in which a client wants objects (its {@code Accept} header). */
+/**
+ * The representation that a client requests in its {@code Accept} header: full objects, a Table, or PartialObjectMetadata.
+ */
 public enum Form {
     OBJECT,
     TABLE,
     METADATA;
 
     /**
-     * @throws ApiException 406 when it takes no form that there is
-     */
+ * Returns the first supported format that the request accepts.
+ * @throws ApiException 406 if there is none
+ */
     public static Form of(ApiRequest request) {
         return switch (Accept.parse(request.accept())
                 .json("Table", "PartialObjectMetadata", "PartialObjectMetadataList")

@@ -11,9 +11,13 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
 
-/** Encodes a list as JSON in parts, so that its size does not decide the memory that it takes. */
+/**
+ * An iterator that encodes a list response as JSON chunk by chunk, so that a large list is never buffered whole.
+ */
 final class ListEncoder implements Iterator<byte[]> {
-    /** A part ends with the item that reaches this weight. */
+    /**
+ * A chunk ends with the item that brings its estimated size to this limit.
+ */
     private static final int PART_BYTES = 256 * 1024;
 
     private final ObjectNode emptyList;
@@ -23,8 +27,9 @@ final class ListEncoder implements Iterator<byte[]> {
     private boolean finished;
 
     /**
-     * @param emptyList the list document, whose last field is the empty array for the items
-     */
+ * Creates the encoder.
+ * @param emptyList the list document, whose last field is the empty array for the items
+ */
     ListEncoder(
             ObjectNode emptyList,
             List<StoredObject> items,

@@ -18,15 +18,16 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Objects of one kind in the form that one client wants.
- *
- * @param rowObjects what a table's row carries beside its cells ({@code includeObject})
- * @param now what ages in tables are counted to
+ * A renderer of objects of one kind in the format that a request negotiated.
+ * @param rowObjects the part of the object to embed in each table row
+ * @param now the reference time for age columns
  */
 public record Presentation(ServedKind kind, Form form, RowObjects rowObjects, Instant now) {
     private static final String META = "meta.k8s.io/v1";
 
-    /** What a row of a table carries. */
+    /**
+ * The values of the {@code includeObject} parameter of a Table request.
+ */
     public enum RowObjects {
         NONE,
         METADATA,
@@ -34,8 +35,9 @@ public record Presentation(ServedKind kind, Form form, RowObjects rowObjects, In
     }
 
     /**
-     * @throws ApiException 406 when the client takes no form that there is
-     */
+ * Creates the renderer for a request.
+ * @throws ApiException 406 if the client accepts no supported format
+ */
     public static Presentation of(ServedKind kind, ApiRequest request, Instant now) {
         RowObjects rowObjects =
                 switch (request.parameter("includeObject").orElse("")) {
@@ -46,17 +48,15 @@ public record Presentation(ServedKind kind, Form form, RowObjects rowObjects, In
         return new Presentation(kind, Form.of(request), rowObjects, now);
     }
 
-    /** One object. */
     public ObjectNode object(StoredObject object) {
         return at(object, object.revision(), true);
     }
 
     /**
-     * One object as it goes into a watch's event.
-     *
-     * @param revision of the change
-     * @param withColumns whether a table defines its columns: the first of a watch does
-     */
+ * Renders an object for a watch event.
+ * @param revision the revision of the event
+ * @param withColumns true to include a table's column definitions, which only the first event of a watch needs
+ */
     public ObjectNode at(StoredObject object, Revision revision, boolean withColumns) {
         ObjectNode plain = plain(object, revision);
         return switch (form) {
@@ -72,7 +72,9 @@ public record Presentation(ServedKind kind, Form form, RowObjects rowObjects, In
         };
     }
 
-    /** A page of a collection. */
+    /**
+ * Renders one page of a list. A large page becomes a chunked response.
+ */
     public Answer list(ListPage page, List<String> warnings) {
         ObjectNode list =
                 switch (form) {
@@ -104,7 +106,7 @@ public record Presentation(ServedKind kind, Form form, RowObjects rowObjects, In
     private ObjectNode plain(StoredObject object, Revision revision) {
         ObjectNode plain = Rendering.at(object, revision);
         ServedDefaults.addTo(plain, kind.type());
-        // Stored objects keep the version in which they were written.
+        // The object may be stored in another API version than the requested one.
         return plain.put("kind", kind.kind()).put("apiVersion", kind.apiVersion());
     }
 

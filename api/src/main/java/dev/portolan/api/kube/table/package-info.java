@@ -1,6 +1,5 @@
 /**
- * Objects and collections in the form that a client asked for: as they are, as a table, or their
- * metadata alone.
+ * Rendering of objects and lists in the format that the client negotiated: full objects, a Table, or PartialObjectMetadata.
  */
 @NullMarked
 package dev.portolan.api.kube.table;

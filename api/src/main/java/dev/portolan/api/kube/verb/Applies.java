@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Server-side apply: makes the object, or brings the fields in the body to their values. */
+/**
+ * The handler for server-side apply. It creates the object or merges the applied configuration into it, and retries after concurrent writes.
+ */
 final class Applies {
     private final StoreAccess store;
     private final Permissions permissions;
@@ -46,8 +48,9 @@ final class Applies {
     }
 
     /**
-     * @throws ApiException 409 with every field that somebody else owns, among others
-     */
+ * Applies the request body.
+ * @throws ApiException if the request is rejected; a 409 lists the fields that conflict with other managers
+ */
     Answer.Whole apply(Target target) {
         if (target.request().parameter("fieldManager").isEmpty()) {
             throw Failures.invalid(
@@ -91,7 +94,7 @@ final class Applies {
             return Optional.of(answer(201, target, made, warnings, checked));
         } catch (ApiException e) {
             if (e.failure().reason().equals("AlreadyExists")) {
-                // Somebody else was faster: it is a change of theirs now.
+                // A concurrent request created the object. Retry as an update.
                 return Optional.empty();
             }
             throw e;
@@ -161,9 +164,8 @@ final class Applies {
     }
 
     /**
-     * With a status alone, what else is of the object is the old one's; who owns what is new all
-     * the same.
-     */
+ * Copies the new managedFields, which a status apply would lose because it keeps the old metadata.
+ */
     private static void takeManagedFields(ObjectNode next, Document applied) {
         if (applied.has("metadata", "managedFields")) {
             next.withObject("/metadata")

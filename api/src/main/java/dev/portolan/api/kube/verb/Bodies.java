@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads the bodies of requests: JSON, YAML or Kubernetes' protobuf. */
+/**
+ * The parser of request bodies in JSON, YAML or Kubernetes protobuf.
+ */
 public final class Bodies {
     private static final String ACCEPTED =
             "application/json, application/yaml, " + ProtobufBody.MEDIA_TYPE;
@@ -22,10 +24,9 @@ public final class Bodies {
     private Bodies() {}
 
     /**
-     * An object in the body.
-     *
-     * @throws ApiException 400 when it does not parse, 415 for another content type
-     */
+ * Parses the body as one object, according to its content type.
+ * @throws ApiException 400 if it is malformed, 415 for an unsupported content type
+ */
     public static ObjectNode object(ApiRequest request) {
         return switch (mediaType(request)) {
             case "", "application/json" -> asObject(json(request));
@@ -36,7 +37,9 @@ public final class Bodies {
         };
     }
 
-    /** The JSON in a body, whatever its content type says: for patches. */
+    /**
+ * Parses the body as JSON regardless of its content type, as patches require.
+ */
     public static JsonNode json(ApiRequest request) {
         try {
             return BoundedParser.json(request.body());
@@ -46,14 +49,14 @@ public final class Bodies {
     }
 
     /**
-     * Returns the one object in a text that is YAML or JSON.
-     *
-     * @throws ApiException 400 otherwise
-     */
+ * Parses YAML or JSON text.
+ * @throws ApiException 400 unless the text contains exactly one object
+ */
     public static ObjectNode yamlObject(byte[] text) {
         IOException asJson = null;
         if (text.length > 0 && text[0] == '{') {
-            // Most programs send JSON, which is read far faster. YAML has braces too.
+            // Try JSON first: most clients send it, and it parses far faster. Flow-style YAML also
+            // starts with a brace.
             try {
                 return asObject(BoundedParser.json(text));
             } catch (IOException e) {
@@ -74,7 +77,9 @@ public final class Bodies {
         }
     }
 
-    /** The content type without its parameters. */
+    /**
+ * Returns the content type in lower case, without parameters.
+ */
     static String mediaType(ApiRequest request) {
         return request.contentType().split(";", 2)[0].trim().toLowerCase(Locale.ROOT);
     }

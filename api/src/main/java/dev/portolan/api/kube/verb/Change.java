@@ -4,14 +4,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.portolan.api.kube.protocol.ApiException;
 
-/** What a client wants an object to become. */
+/**
+ * The effect of a PUT or PATCH, as a function from the current object to the desired one.
+ */
 @FunctionalInterface
 interface Change {
     /**
-     * The wanted object, computed anew for every attempt.
-     *
-     * @param current the object as the client would read it now, with its resourceVersion; a copy
-     * @throws ApiException when it does not apply to the object
-     */
+ * Returns the desired object. Called again on each retry.
+ * @param current a mutable copy of the current object, with its resourceVersion
+ * @throws ApiException if the mutation cannot be applied to this object
+ */
     ObjectNode of(ObjectNode current);
 }

@@ -5,9 +5,8 @@ import dev.portolan.model.resource.Document;
 import java.util.List;
 
 /**
- * An object that may be stored.
- *
- * @param warnings what its author should know
+ * An object that has passed validation, admission and authorization, and may be stored.
+ * @param warnings messages to return to the client in {@code Warning} headers
  */
 record Checked(Document content, List<String> warnings) {
     Checked {

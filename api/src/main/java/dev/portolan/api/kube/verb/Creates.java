@@ -15,7 +15,9 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** {@code POST}: makes a new object. */
+/**
+ * The handler for {@code POST} to a collection, which creates an object.
+ */
 final class Creates {
     private static final String SUFFIX_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
     private static final int SUFFIX_LENGTH = 5;
@@ -39,14 +41,18 @@ final class Creates {
         this.random = random;
     }
 
-    /** Makes the object in the body. */
+    /**
+ * Creates the object in the body. With {@code generateName}, a name collision is retried with a new suffix.
+ */
     Answer.Whole create(Target target) {
         ObjectNode body = Bodies.object(target.request());
         MetadataRules.matchPath(target, "", body);
         return create(target, body);
     }
 
-    /** As {@link ObjectVerbs#rehearse}. */
+    /**
+ * Implements {@link ObjectVerbs#rehearse}.
+ */
     Document rehearse(Target target, ObjectNode object) {
         MetadataRules.matchPath(target, target.name(), object);
         return born(target, object, clock.instant()).content();
@@ -81,7 +87,9 @@ final class Creates {
                 .withWarnings(checked.warnings());
     }
 
-    /** What a client sent, as a new object that may be stored; {@code body} is used up. */
+    /**
+ * Initializes the metadata of a new object and runs admission. Takes ownership of {@code body}.
+ */
     Checked born(Target target, ObjectNode body, Instant now) {
         if (body.path("metadata").hasNonNull("resourceVersion")
                 && !body.path("metadata").path("resourceVersion").asText().isEmpty()) {
@@ -95,7 +103,9 @@ final class Creates {
         return checks.check(target, object, Optional.empty(), decoded.warnings());
     }
 
-    /** Stores a new object, or pretends to. */
+    /**
+ * Stores a new object. A dry run only checks its size and that the name is free.
+ */
     StoredObject store(Target target, Document content) {
         ObjectLimits.require(content.node());
         ResourceKey key = target.key(content.name());

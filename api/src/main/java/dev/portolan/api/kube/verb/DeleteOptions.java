@@ -12,14 +12,15 @@ import dev.portolan.model.resource.StoredObject;
 import java.util.Optional;
 
 /**
- * How a client wants something deleted.
- *
- * @param uid the object that it means; empty for any
- * @param resourceVersion the state that it means; empty for any
- * @param dryRun whether nothing is to be deleted
+ * The Kubernetes DeleteOptions of a request, from its body and query parameters.
+ * @param uid the UID precondition, or empty
+ * @param resourceVersion the resourceVersion precondition, or empty
+ * @param dryRun true to check the request without deleting
  */
 record DeleteOptions(Propagation propagation, String uid, String resourceVersion, boolean dryRun) {
-    /** What becomes of the objects that the deleted one owns. */
+    /**
+ * The treatment of a deleted object's dependents. The constants are spelled as in the API.
+ */
     enum Propagation {
         Background,
         Foreground,
@@ -27,8 +28,9 @@ record DeleteOptions(Propagation propagation, String uid, String resourceVersion
     }
 
     /**
-     * @throws ApiException 400 when the body or a parameter does not parse
-     */
+ * Parses the options.
+ * @throws ApiException 400 if the body or a parameter is malformed
+ */
     static DeleteOptions of(Target target) {
         ApiRequest request = target.request();
         ObjectNode body = request.body().length == 0 ? Rendering.object() : Bodies.object(request);
@@ -45,7 +47,9 @@ record DeleteOptions(Propagation propagation, String uid, String resourceVersion
                 target.isDryRun() || asksForDryRun(body));
     }
 
-    /** The finalizer that makes a collector carry the policy out, if one is needed. */
+    /**
+ * Returns the finalizer that makes the garbage collector enforce the propagation policy, if one is needed.
+ */
     Optional<String> finalizer() {
         return switch (propagation) {
             case Background -> Optional.empty();
@@ -55,8 +59,9 @@ record DeleteOptions(Propagation propagation, String uid, String resourceVersion
     }
 
     /**
-     * @throws ApiException 409 when a precondition does not hold
-     */
+ * Checks the preconditions against an object.
+ * @throws ApiException 409 if one fails
+ */
     void requireHolds(StoredObject object) {
         String actual = object.content().uid();
         if (!uid.isEmpty() && !uid.equals(actual)) {

@@ -23,8 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * {@code DELETE}: removes an object at once, or marks it where finalizers have to be cleared first.
- * Deleting a namespace deletes what is in it.
+ * The handler for {@code DELETE}. An object without finalizers is removed immediately; one with finalizers gets a deletionTimestamp. Deleting a namespace also deletes its contents.
  */
 final class Deletes {
     private static final Set<String> KEPT_NAMESPACES =
@@ -52,17 +51,20 @@ final class Deletes {
         this.clock = clock;
     }
 
-    /** What became of an object. */
+    /**
+ * The result of deleting one object.
+ */
     sealed interface Deletion {
         StoredObject object();
 
         record Removed(StoredObject object) implements Deletion {}
 
-        /** Waits for its finalizers. */
+        /**
+ * The object remains until its finalizers, or a namespace's contents, are gone.
+ */
         record Marked(StoredObject object) implements Deletion {}
     }
 
-    /** Deletes one object. */
     Answer.Whole delete(Target target) {
         DeleteOptions options = DeleteOptions.of(target);
         return switch (delete(target.key(), options, target.request().caller())) {
@@ -75,10 +77,12 @@ final class Deletes {
         };
     }
 
-    /** Deletes every object of a selection, one by one. */
+    /**
+ * Deletes the objects that match the request's selectors, one at a time.
+ */
     Answer deleteCollection(Target target) {
         if (target.kind().type().equals(ResourceType.NAMESPACES)) {
-            // As in Kubernetes.
+            // Kubernetes does not support deletecollection on namespaces either.
             throw Failures.methodNotAllowed();
         }
         DeleteOptions options = DeleteOptions.of(target);

@@ -12,14 +12,18 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What Kubernetes' API server itself does to objects of single kinds. */
+/**
+ * The kind-specific changes that kube-apiserver makes when a Namespace, Secret, Lease or Event is written.
+ */
 final class KindRules {
     private static final Pattern TIME_PARTS =
             Pattern.compile("(.{19})(?:\\.(\\d{1,9}))?(Z|[+-].{5})");
 
     private KindRules() {}
 
-    /** Completes an object that a client wrote; changes it. */
+    /**
+ * Normalizes an object in place.
+ */
     static void complete(ServedKind kind, ObjectNode object) {
         if (kind.type().equals(ResourceType.NAMESPACES)) {
             completeNamespace(object);
@@ -35,8 +39,8 @@ final class KindRules {
     }
 
     /**
-     * Go reads a MicroTime only with exactly six decimals. The schema refuses other faults later.
-     */
+ * Gives a MicroTime exactly six decimals, as Go clients require. Schema validation rejects malformed times later.
+ */
     private static void formatMicroTime(JsonNode parent, String field) {
         Matcher time = TIME_PARTS.matcher(parent.path(field).asText());
         if (parent instanceof ObjectNode object && time.matches()) {
@@ -57,7 +61,9 @@ final class KindRules {
         }
     }
 
-    /** {@code stringData} is for writing only: it goes into {@code data} in Base64. */
+    /**
+ * Moves the write-only {@code stringData} into {@code data}, encoded as Base64.
+ */
     private static void encodeStringData(ObjectNode secret) {
         JsonNode plain = secret.remove("stringData");
         if (!(plain instanceof ObjectNode texts)) {

@@ -17,8 +17,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the server owns of an object: identity, age, generation, and which part of it a request may
- * change. Pure, but that it works on the trees it is given.
+ * The rules for server-managed metadata (UID, timestamps, generation) and for separating spec from status. The methods do no I/O, but modify the JSON trees passed to them.
  */
 final class MetadataRules {
     private static final Set<String> BESIDE_SPEC = Set.of("metadata", "status");
@@ -34,11 +33,10 @@ final class MetadataRules {
     private MetadataRules() {}
 
     /**
-     * Refuses an object that is not what its path says, and fills in what the path knows.
-     *
-     * @param name of the path; empty where the object brings its own
-     * @throws ApiException 400
-     */
+ * Checks apiVersion, kind, namespace and name against the URL, and fills in the missing ones.
+ * @param name the name in the URL; empty for a POST to a collection
+ * @throws ApiException 400 on a mismatch
+ */
     static void matchPath(Target target, String name, ObjectNode object) {
         ServedKind kind = target.kind();
         requireEqual("API version", object.path("apiVersion").asText(), kind.apiVersion());
@@ -95,7 +93,9 @@ final class MetadataRules {
         }
     }
 
-    /** Turns what a client sent into a new object. */
+    /**
+ * Initializes the server-managed metadata of a new object. Drops the status if the kind has that subresource.
+ */
     static void born(ServedKind kind, ObjectNode object, String uid, Instant now) {
         ObjectNode metadata = (ObjectNode) object.get("metadata");
         metadata.remove(
@@ -113,11 +113,9 @@ final class MetadataRules {
     }
 
     /**
-     * Turns what a client sent into the next state of an object: the server's fields stay, and a
-     * request for the object leaves its status alone, as one for the status leaves everything else.
-     *
-     * @throws ApiException 409 when the client means another object of this name
-     */
+ * Returns the next state of an object, with its server-managed metadata preserved. An update of the main resource keeps the old status; an update of the status keeps everything else.
+ * @throws ApiException 409 if the UID differs, 403 if a finalizer is added during deletion
+ */
     static ObjectNode next(Target target, ResourceKey key, Document old, ObjectNode sent) {
         ObjectNode result = target.isStatus() ? old.mutableCopy() : sent;
         if (target.kind().hasStatus()) {
@@ -154,7 +152,9 @@ final class MetadataRules {
         return result;
     }
 
-    /** The object as it is from the moment in which its deletion was asked for. */
+    /**
+ * Returns a copy with a deletionTimestamp and the given finalizers.
+ */
     static Document dying(Document object, List<String> finalizers, Instant now) {
         return object.edit(root -> {
             ObjectNode metadata = root.withObject("/metadata");
@@ -176,7 +176,9 @@ final class MetadataRules {
         return object.items("metadata", "finalizers").stream().map(JsonNode::asText).toList();
     }
 
-    /** Kubernetes' times have whole seconds. */
+    /**
+ * Formats a time in RFC 3339 with whole seconds, as Kubernetes does.
+ */
     static String time(Instant now) {
         return now.truncatedTo(ChronoUnit.SECONDS).toString();
     }

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What names, labels and annotations may look like. */
+/**
+ * The validator of an object's name, labels and annotations.
+ */
 final class NameRules {
     private static final int MAX_SUBDOMAIN = 253;
     private static final int MAX_LABEL = 63;
@@ -25,7 +27,9 @@ final class NameRules {
             Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?");
 
-    /** Their names stand in DNS names, or in labels. */
+    /**
+ * Types whose names appear in DNS names or label values, and must therefore be DNS labels.
+ */
     private static final Set<ResourceType> NAMED_BY_LABEL =
             Set.of(
                     ResourceType.NAMESPACES,
@@ -34,12 +38,16 @@ final class NameRules {
                     ResourceType.SERVICE_IMPORTS,
                     ResourceType.MEMBER_CLUSTERS);
 
-    /** Their names may have colons and capitals: a path segment is enough. */
+    /**
+ * RBAC names only have to be valid path segments, so they may contain colons and capitals.
+ */
     private static final String RBAC_GROUP = "rbac.authorization.k8s.io";
 
     private NameRules() {}
 
-    /** Everything that is wrong with an object's metadata. */
+    /**
+ * Returns the errors in an object's metadata, up to {@link SchemaValidator#MAX_PROBLEMS}.
+ */
     static List<Cause> problems(ServedKind kind, JsonNode metadata) {
         List<Cause> causes = new ArrayList<>();
         String name = metadata.path("name").asText();
@@ -55,11 +63,7 @@ final class NameRules {
                 causes.add(
                         Cause.invalid(
                                 "metadata.labels",
-                                "\""
-                                        + label.getKey()
-                                        + "\": a label's key is a name of at most 63 letters,"
-                                        + " digits, '-', '_' and '.', perhaps after a domain and"
-                                        + " '/', as in example.com/tier"));
+                                "\"" + label.getKey() + "\": a label's key must be at most 63 letters, digits, '-', '_' and '.', with an optional domain prefix, as in example.com/tier"));
             }
             if (label.getValue().isTextual() && !LabelSyntax.isValue(label.getValue().asText())) {
                 causes.add(

@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Empties namespaces that are being deleted, and removes those that have become empty. */
+/**
+ * The cascading deletion of a namespace: it deletes the contents, and removes the namespace once it is empty.
+ */
 final class NamespaceContents {
     /**
-     * How often a namespace is looked through again, for what was made while it was being emptied.
-     */
+ * Repeated sweeps catch objects that were created while the namespace was being emptied.
+ */
     private static final int ROUNDS = 5;
 
     private final ResourceStore store;
@@ -31,8 +33,8 @@ final class NamespaceContents {
     }
 
     /**
-     * Deletes what is in a namespace that is marked for deletion, and then itself if nothing stays.
-     */
+ * Deletes the contents of a terminating namespace, then the namespace itself if nothing remains.
+ */
     Deletes.Deletion remove(StoredObject namespace) {
         Namespace name = Namespace.of(namespace.key().name());
         for (int round = 0; round < ROUNDS; round++) {
@@ -45,7 +47,9 @@ final class NamespaceContents {
         return removeIfEmpty(namespace);
     }
 
-    /** Removes the namespace of an object that has gone, if it was only waiting for that. */
+    /**
+ * Removes a terminating namespace if its last object has just been removed.
+ */
     void settle(Namespace namespace) {
         if (namespace.isNone()) {
             return;
@@ -102,8 +106,8 @@ final class NamespaceContents {
         List<StoredObject> objects = new ArrayList<>();
         for (ResourceType type : store.types()) {
             store.list(type, namespace, ReadLevel.LOCAL).items().stream()
-                    // A list in a namespace has no cluster-scoped objects, whatever a store does
-                    // with them.
+                    // Never delete cluster-scoped objects, even if a store includes them in a
+                    // namespaced list.
                     .filter(object -> object.key().namespace().equals(namespace))
                     .forEach(objects::add);
         }

@@ -6,7 +6,9 @@ import dev.portolan.model.resource.ResourceKey;
 import dev.portolan.model.resource.ResourceType;
 import dev.portolan.model.resource.StoredObject;
 
-/** Lets new objects only into namespaces that exist and are to stay. */
+/**
+ * The check that objects are created only in active namespaces, like Kubernetes' NamespaceLifecycle admission plugin.
+ */
 final class NamespaceGate {
     private final StoreAccess store;
 
@@ -15,8 +17,9 @@ final class NamespaceGate {
     }
 
     /**
-     * @throws ApiException 404 for a namespace that there is not, 403 for one that is being deleted
-     */
+ * Checks the namespace of a create request.
+ * @throws ApiException 404 if it does not exist, 403 if it is terminating
+ */
     void requireOpen(Target target) {
         if (!target.kind().namespaced()) {
             return;

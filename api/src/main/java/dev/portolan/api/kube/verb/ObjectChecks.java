@@ -21,8 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether an object may be stored: unknown fields as the client wants them treated, then
- * its names, its schema and the admissions, all of which say everything that they find at once.
+ * The stages that an object passes before it is stored: pruning of unknown fields, defaulting, metadata and schema validation, admission checks, and authorization of its content. Validation and admission each report their errors together.
  */
 final class ObjectChecks {
     private final List<Admission> admissions;
@@ -36,17 +35,15 @@ final class ObjectChecks {
     }
 
     /**
-     * What a client sent, without its unknown fields.
-     *
-     * @param warnings one for each of them, where the client wants any
-     */
+ * A submitted object without its unknown fields.
+ * @param warnings one message per unknown field if {@code fieldValidation} is {@code Warn}
+ */
     record Decoded(ObjectNode object, List<String> warnings) {}
 
     /**
-     * Drops the fields that the schema does not know; takes the object over.
-     *
-     * @throws ApiException 400 where the client wants no such field to pass
-     */
+ * Prunes the fields that the schema does not declare. Takes ownership of {@code object}.
+ * @throws ApiException 400 for an unknown field if {@code fieldValidation} is {@code Strict}
+ */
     Decoded decode(ServedKind kind, ObjectNode object, ApiRequest request) {
         ObjectLimits.require(object);
         RequestCost.awaitTurnFor(() -> Document.owning(object).weight());
@@ -70,10 +67,9 @@ final class ObjectChecks {
     }
 
     /**
-     * Fills in defaults and looks at an object as it is to be stored; takes it over.
-     *
-     * @throws ApiException 422 with every cause; 403 where it gives more than the caller has
-     */
+ * Defaults, validates and authorizes the object to be stored. Takes ownership of {@code object}.
+ * @throws ApiException 422 with the validation errors, or 403 if the content needs permissions that the caller lacks
+ */
     Checked check(
             Target target, ObjectNode object, Optional<Document> old, List<String> warningsBefore) {
         ServedKind kind = target.kind();

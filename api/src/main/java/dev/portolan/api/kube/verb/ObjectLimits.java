@@ -7,7 +7,9 @@ import dev.portolan.api.schema.TreeLimits;
 
 import java.util.Optional;
 
-/** Bounds on a whole object, which patches and managed fields can grow beyond any request body. */
+/**
+ * Size limits on a whole object, which patches and managed fields can grow beyond the limits of a request body.
+ */
 final class ObjectLimits {
     /** Every write compares the object with the fields of each manager. */
     private static final int MAX_FIELD_MANAGERS = 128;
@@ -15,8 +17,9 @@ final class ObjectLimits {
     private ObjectLimits() {}
 
     /**
-     * @throws ApiException 413 if the object breaks a bound
-     */
+ * Checks an object.
+ * @throws ApiException 413 if it exceeds a limit
+ */
     static void require(JsonNode object) {
         Optional<String> problem = new TreeLimits().check(object);
         if (problem.isPresent()) {

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything that can be done to objects but watching them. Blocking; safe for use by many threads.
+ * The entry point for all resource verbs except watch. It checks RBAC and dispatches to the verb's handler.
+ * 
+ * <p>Thread-safe. Calls block.
  */
 public final class ObjectVerbs {
     private final Permissions permissions;
@@ -31,8 +33,9 @@ public final class ObjectVerbs {
     private final Scales scales;
 
     /**
-     * @param collectsGarbage whether something behind the store carries propagation policies out
-     */
+ * Creates the handlers.
+ * @param collectsGarbage true if a garbage collector processes the finalizers of foreground and orphan deletion
+ */
     public ObjectVerbs(
             ResourceStore store,
             List<Admission> admissions,
@@ -62,26 +65,23 @@ public final class ObjectVerbs {
     }
 
     /**
-     * Carries out a request, if the caller may have that done.
-     *
-     * @throws ApiException when it is refused
-     * @throws dev.portolan.model.resource.StoreException when the store cannot answer
-     */
+ * Authorizes and executes a request.
+ * @throws ApiException if the request is rejected
+ * @throws dev.portolan.model.resource.StoreException if the store fails
+ */
     public Answer handle(Target target) {
         permissions.require(target.request().caller(), target.attempt());
         requirePart(target);
-        // Refuse an Accept header now, not after the write.
+        // Reject an unsupported Accept header before the write, not after it.
         var _ = Form.of(target.request());
         return target.name().isEmpty() ? onCollection(target) : onObject(target);
     }
 
     /**
-     * A new object as it would be stored, completed and admitted, but for who owns its fields;
-     * nothing is stored.
-     *
-     * @param object is used up
-     * @throws ApiException when it would be refused
-     */
+ * Returns a new object as it would be stored, except for managedFields, without storing it.
+ * @param object the manifest, which this method takes ownership of
+ * @throws ApiException if the object would be rejected
+ */
     public Document rehearse(Target target, ObjectNode object) {
         permissions.require(target.request().caller(), target.attempt("create"));
         return creates.rehearse(target, object);

@@ -10,17 +10,15 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Keeps {@code metadata.managedFields}, who owns which field, for changes by other means than
- * server-side apply.
+ * The maintenance of {@code metadata.managedFields} for writes other than server-side apply.
  */
 final class Ownership {
     private Ownership() {}
 
     /**
-     * The object with the ownership that a change leads to.
-     *
-     * @param old empty for a new object
-     */
+ * Returns {@code next} with the changed fields assigned to the request's field manager.
+ * @param old the previous state; empty for a new object
+ */
     static Document after(Target target, Optional<Document> old, Document next, Instant now) {
         JsonNode oldStatus = old.orElseGet(Document::empty).at("status");
         if (!target.kind().hasStatus()

@@ -16,8 +16,7 @@ import dev.portolan.api.schema.ServedKind;
 import java.util.List;
 
 /**
- * {@code PATCH}, by its content type: JSON patch, merge patch, strategic merge patch, server-side
- * apply.
+ * The handler for {@code PATCH}. The content type selects JSON patch, merge patch, strategic merge patch or server-side apply.
  */
 final class Patches {
     private static final String JSON_PATCH = "application/json-patch+json";

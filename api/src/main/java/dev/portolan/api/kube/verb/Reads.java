@@ -22,9 +22,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * {@code GET} of an object and of a collection. Without a resourceVersion they see every write that
- * was acknowledged before; while the store cannot promise that, they are answered from this node's
- * own copy with a warning.
+ * The handler for get and list. A read without a resourceVersion is linearizable. If there is no quorum, it falls back to this node's local copy and returns a warning.
  */
 final class Reads {
     private final ResourceStore store;
@@ -35,7 +33,9 @@ final class Reads {
         this.clock = clock;
     }
 
-    /** What was read, and what the reader should know of it. */
+    /**
+ * The result of a read, with warnings for the client.
+ */
     record Read<T>(T value, List<String> warnings) {}
 
     Answer.Whole get(Target target) {
@@ -58,7 +58,9 @@ final class Reads {
         return presentation.list(page.value(), page.warnings());
     }
 
-    /** The objects that a list request is for. */
+    /**
+ * Returns the objects that a collection request selects.
+ */
     ListPage page(Target target) {
         return readPage(target).value();
     }
@@ -100,9 +102,8 @@ final class Reads {
     }
 
     /**
-     * Reads at a level; where the newest state cannot be had, from this node's own copy with a
-     * warning.
-     */
+ * Runs a query. If a linearizable read is unavailable, reads the local copy and adds a warning.
+ */
     private <T> Read<T> read(ReadLevel level, Function<ReadLevel, T> query) {
         try {
             return new Read<>(query.apply(level), List.of());
@@ -114,9 +115,7 @@ final class Reads {
             return new Read<>(
                     query.apply(ReadLevel.LOCAL),
                     List.of(
-                            "no quorum: answered from this node's own copy at revision "
-                                    + store.revision()
-                                    + ", which may be out of date"));
+                            "no quorum: served from this node's local copy at revision " + store.revision() + ", which may be out of date"));
         }
     }
 }

@@ -18,8 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The subresource {@code scale}: the number of replicas of an object as an {@code autoscaling/v1}
- * Scale.
+ * The handler for the {@code scale} subresource, which exposes a replica count as an {@code autoscaling/v1} Scale.
  */
 final class Scales {
     private final StoreAccess store;
@@ -37,10 +36,9 @@ final class Scales {
     }
 
     /**
-     * Changes the scale.
-     *
-     * @param change of the Scale, not of the object
-     */
+ * Updates the replica count.
+ * @param change a mutation of the Scale, not of its parent object
+ */
     Answer.Whole change(Target target, Change change) {
         ServedKind.ScalePaths paths = target.kind().scale().orElseThrow(Failures::noSuchPath);
         Updates.Result result =
@@ -59,7 +57,9 @@ final class Scales {
                 .withWarnings(result.warnings());
     }
 
-    /** What a client that replaces the scale wants. */
+    /**
+ * Handles a {@code PUT} of the Scale.
+ */
     Answer.Whole replace(Target target) {
         ObjectNode body = Bodies.object(target.request());
         return change(target, current -> body);
@@ -70,7 +70,7 @@ final class Scales {
             return 0;
         }
         if (!replicas.isInt() || replicas.intValue() < 0) {
-            throw invalid(target, replicas + ": must be a whole number from 0 on");
+            throw invalid(target, replicas + ": must be a non-negative integer");
         }
         return replicas.intValue();
     }
@@ -101,7 +101,9 @@ final class Scales {
         return scale;
     }
 
-    /** A label selector in the form of {@code -l}. */
+    /**
+ * Formats a label selector in the syntax of {@code kubectl -l}.
+ */
     private static String selectorText(JsonNode selector) {
         if (selector.isTextual()) {
             return selector.asText();

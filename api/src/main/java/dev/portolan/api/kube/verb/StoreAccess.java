@@ -15,12 +15,12 @@ import dev.portolan.model.resource.WriteOutcome;
 import java.util.Optional;
 
 /**
- * Single reads and writes of a store, for changes that read an object, compute its next state and
- * write that with a precondition. The first attempt trusts this node's own copy, since the
- * precondition catches what is stale.
+ * Store operations for read-modify-write loops with optimistic concurrency. The first attempt reads this node's local copy, because the revision precondition of the write detects stale data. Writes are charged to the caller's flow-control account.
  */
 final class StoreAccess {
-    /** How often a change is computed again before the caller hears of a conflict. */
+    /**
+ * The number of attempts before a conflict is returned to the client.
+ */
     static final int ATTEMPTS = 6;
 
     private final ResourceStore store;
@@ -29,7 +29,9 @@ final class StoreAccess {
         this.store = store;
     }
 
-    /** The object for an attempt, counted from 0. */
+    /**
+ * Reads an object. Attempt 0 uses the local copy if that has the object; all other reads are linearizable.
+ */
     Optional<StoredObject> current(ResourceKey key, int attempt) {
         Optional<StoredObject> own =
                 attempt == 0 ? store.get(key, ReadLevel.LOCAL) : Optional.empty();
@@ -39,8 +41,9 @@ final class StoreAccess {
     }
 
     /**
-     * @throws ApiException 409 when it exists
-     */
+ * Creates an object.
+ * @throws ApiException 409 if it already exists
+ */
     StoredObject create(ResourceKey key, Document content) {
         RequestCost.chargeWrite(content::weight);
         return switch (store.write(Write.create(key, content))) {
@@ -51,15 +54,17 @@ final class StoreAccess {
         };
     }
 
-    /** The next state, or nothing when the object has changed meanwhile or is gone. */
+    /**
+ * Replaces an object and returns its new state, or empty if it was changed or deleted concurrently.
+ */
     Optional<StoredObject> replace(StoredObject old, Document content) {
         RequestCost.chargeWrite(content::weight);
         return written(Write.update(old.key(), content, old.revision()));
     }
 
     /**
-     * The last state of the removed object, or nothing when it has changed meanwhile or is gone.
-     */
+ * Removes an object and returns its last state, or empty if it was changed or deleted concurrently.
+ */
     Optional<StoredObject> remove(StoredObject old) {
         RequestCost.chargeWrite(() -> 0);
         return written(Write.delete(old.key(), old.revision()));
@@ -74,7 +79,9 @@ final class StoreAccess {
         };
     }
 
-    /** An object as a dry run answers it: not stored, so without a revision of its own. */
+    /**
+ * Returns the result of a dry-run create, which has no revision.
+ */
     static StoredObject unstored(ResourceKey key, Document content) {
         return new StoredObject(key, Revision.ZERO, Revision.ZERO, content);
     }

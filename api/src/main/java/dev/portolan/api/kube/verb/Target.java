@@ -14,10 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a request is for: objects of a kind, one of them, or a part of one.
- *
- * @param name empty for a collection
- * @param subresource empty for the object itself
+ * An API request together with the collection, object or subresource that its path resolves to.
+ * @param name the object's name; empty for a collection
+ * @param subresource the subresource; empty for the main resource
  */
 public record Target(
         ServedKind kind, Namespace namespace, String name, String subresource, ApiRequest request) {
@@ -32,10 +31,9 @@ public record Target(
     }
 
     /**
-     * Whether nothing is to be stored.
-     *
-     * @throws ApiException 400 for a value that there is not
-     */
+ * Returns true if the request has {@code dryRun=All}.
+ * @throws ApiException 400 for any other non-empty value
+ */
     public boolean isDryRun() {
         List<String> values = request.query().getOrDefault("dryRun", List.of());
         for (String value : values) {
@@ -46,7 +44,9 @@ public record Target(
         return values.contains("All");
     }
 
-    /** Who changes fields: the parameter, or the first word of what the client calls itself. */
+    /**
+ * Returns the {@code fieldManager} parameter, which defaults to the User-Agent up to its first slash.
+ */
     public String fieldManager() {
         return request.parameter("fieldManager")
                 .or(() ->
@@ -55,7 +55,9 @@ public record Target(
                 .orElse(DEFAULT_MANAGER);
     }
 
-    /** What the caller wants, in the words of roles. */
+    /**
+ * Returns the RBAC attributes of this request, with the verb derived from the HTTP method.
+ */
     Attempt.OnResource attempt() {
         boolean collection = name.isEmpty();
         return attempt(
@@ -70,8 +72,8 @@ public record Target(
     }
 
     /**
-     * Returns the attempt for a verb. A list or watch that selects one name needs only that name.
-     */
+ * Returns the RBAC attributes for a verb. A list or watch that selects one name needs permission for that name only.
+ */
     public Attempt.OnResource attempt(String verb) {
         String object =
                 name.isEmpty() && (verb.equals("list") || verb.equals("watch"))

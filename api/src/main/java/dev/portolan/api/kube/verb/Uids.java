@@ -3,7 +3,9 @@ package dev.portolan.api.kube.verb;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
-/** The UIDs of objects: random UUIDs (RFC 9562, version 4). */
+/**
+ * The generator of {@code metadata.uid} values: version 4 UUIDs (RFC 9562) from a random source that tests can seed.
+ */
 public final class Uids {
     private Uids() {}
 

@@ -15,7 +15,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code PUT}, and the common end of every change of an object that exists. */
+/**
+ * The handler for {@code PUT}, and the read-modify-write loop that patches and scaling share with it.
+ */
 final class Updates {
     private final StoreAccess store;
     private final NamespaceContents contents;
@@ -33,13 +35,17 @@ final class Updates {
         this.clock = clock;
     }
 
-    /** Replaces an object, or its status, by what is in the body. */
+    /**
+ * Replaces an object or its status with the request body.
+ */
     Answer.Whole replace(Target target) {
         ObjectNode body = Bodies.object(target.request());
         return change(target, current -> body.deepCopy());
     }
 
-    /** Brings about a change, computed again while others write the object meanwhile. */
+    /**
+ * Applies a mutation and responds with the updated object.
+ */
     Answer.Whole change(Target target, Change change) {
         Result result = apply(target, change);
         return Answer.json(
@@ -49,14 +55,15 @@ final class Updates {
                 .withWarnings(result.warnings());
     }
 
-    /** What a change led to. */
+    /**
+ * The updated object, with warnings for the client.
+ */
     record Result(StoredObject object, List<String> warnings) {}
 
     /**
-     * As {@link #change}, for callers that answer in another form.
-     *
-     * @throws ApiException 404, 409, or what the change or the checks throw
-     */
+ * Applies a mutation, and recomputes it after a concurrent write.
+ * @throws ApiException 404 if the object does not exist, 409 on a conflict, or an error from the mutation or from admission
+ */
     Result apply(Target target, Change change) {
         ResourceKey key = target.key();
         for (int attempt = target.isDryRun() ? 1 : 0; attempt < StoreAccess.ATTEMPTS; attempt++) {
@@ -71,7 +78,7 @@ final class Updates {
             String expected = wanted.path("metadata").path("resourceVersion").asText();
             if (!expected.isEmpty() && !expected.equals(current.revision().toString())) {
                 if (attempt == 0) {
-                    // Our own copy may be the one that is behind.
+                    // The local copy may be stale. Retry with a linearizable read.
                     continue;
                 }
                 throw Failures.modified(key);
@@ -97,7 +104,10 @@ final class Updates {
         return store(target, current, owned).map(object -> new Result(object, checked.warnings()));
     }
 
-    /** Stores the next state, or pretends to; empty when somebody else was faster. */
+    /**
+ * Stores the next state, unless this is a dry run. A terminating object without finalizers is removed instead.
+ * @return empty if a concurrent write came first
+ */
     Optional<StoredObject> store(Target target, StoredObject current, Document next) {
         ObjectLimits.require(next.node());
         if (target.isDryRun()) {

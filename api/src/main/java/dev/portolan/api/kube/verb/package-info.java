@@ -1,7 +1,5 @@
 /**
- * What is done to objects: one class for a verb. {@link dev.portolan.api.kube.verb.MetadataRules}
- * and {@link dev.portolan.api.kube.verb.ObjectChecks} decide what an object becomes; the verbs read
- * and write the store.
+ * The handlers of the Kubernetes verbs, except watch. {@link dev.portolan.api.kube.verb.MetadataRules} and {@link dev.portolan.api.kube.verb.ObjectChecks} compute and validate the object to store; the handlers read and write the store.
  */
 @NullMarked
 package dev.portolan.api.kube.verb;

@@ -5,14 +5,22 @@ import dev.portolan.model.resource.WatchEvent;
 
 import java.util.List;
 
-/** What wakes a watch. */
+/**
+ * A notification that wakes the thread of a watch.
+ */
 sealed interface Signal {
-    /** The store has changed. */
+    /**
+ * A batch of changes from the store.
+ */
     record Changes(List<WatchEvent> events) implements Signal {}
 
-    /** The store sends no more. */
+    /**
+ * The store subscription has ended, or the watch has fallen too far behind.
+ */
     record StoreClosed(StoreException reason) implements Signal {}
 
-    /** The client takes no more. */
+    /**
+ * The client has closed the connection.
+ */
     record ClientGone() implements Signal {}
 }

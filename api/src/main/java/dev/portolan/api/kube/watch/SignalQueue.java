@@ -14,16 +14,19 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Hands the store's changes to the thread of a watch, without ever making the store wait: a watch
- * that falls too far behind is ended as expired.
+ * A bounded queue from the store to the thread of one watch. It never blocks the store: on overflow, the watch ends with 410 Expired.
  */
 final class SignalQueue implements WatchListener {
-    /** How many batches of changes may wait for a slow client. */
+    /**
+ * The maximum number of batches queued for a slow client.
+ */
     private static final int CAPACITY = 1024;
 
     private final BlockingQueue<Signal> waiting = new ArrayBlockingQueue<>(CAPACITY);
 
-    /** What ends the watch, ahead of everything that waits. */
+    /**
+ * The signal that ends the watch. Once set, it takes priority over queued signals.
+ */
     private volatile @Nullable Signal end;
 
     @Override
@@ -42,7 +45,7 @@ final class SignalQueue implements WatchListener {
     @Override
     public void onClosed(StoreException reason) {
         Signal.StoreClosed closed = new Signal.StoreClosed(reason);
-        // In its turn, so that what came before is still sent.
+        // Queue the signal, so that earlier events are still delivered.
         if (end == null && !waiting.offer(closed)) {
             end(closed);
         }
@@ -56,7 +59,9 @@ final class SignalQueue implements WatchListener {
         end(new Signal.ClientGone());
     }
 
-    /** The next signal, or nothing within the time given. */
+    /**
+ * Returns the next signal, or empty after the timeout.
+ */
     Optional<Signal> next(Duration atMost) throws InterruptedException {
         Signal over = end;
         if (over != null) {
@@ -69,8 +74,8 @@ final class SignalQueue implements WatchListener {
 
     private void end(Signal signal) {
         end = signal;
-        // Wakes the thread where it waits; where the queue is full it does not wait, and nobody
-        // reads on.
+        // Wake a blocked consumer. If the queue is full, no consumer is blocked and the backlog can
+        // be dropped.
         if (!waiting.offer(signal)) {
             waiting.clear();
         }

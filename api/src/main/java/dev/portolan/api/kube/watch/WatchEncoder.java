@@ -11,7 +11,7 @@ import dev.portolan.model.resource.Revision;
 import dev.portolan.model.resource.StoredObject;
 
 /**
- * Writes the events of one watch as JSON, in the form that the client wants. Used by one thread.
+ * The JSON encoder for the events of one watch, in the format that the client negotiated. Not thread-safe.
  */
 final class WatchEncoder {
     private static final String INITIAL_EVENTS_END = "k8s.io/initial-events-end";
@@ -30,8 +30,9 @@ final class WatchEncoder {
     }
 
     /**
-     * @param initialEnd whether the present state ends here
-     */
+ * Encodes a BOOKMARK event.
+ * @param initialEnd true to mark the end of the initial events of a streaming list
+ */
     byte[] bookmark(Revision revision, boolean initialEnd) {
         ServedKind kind = presentation.kind();
         ObjectNode body =

@@ -6,13 +6,14 @@ import dev.portolan.model.resource.WatchEvent;
 import java.util.Optional;
 
 /**
- * Decides what a change is to a watcher of a selection: an object that enters it is new, one that
- * leaves it is gone.
+ * The translation of store events for a watch with selectors. An object that starts to match appears as ADDED, and one that stops matching as DELETED.
  */
 final class WatchFilter {
     private WatchFilter() {}
 
-    /** The type of the event to send, or nothing where the selection is not concerned. */
+    /**
+ * Returns the event type to send, or empty if the object matches neither before nor after the change.
+ */
     static Optional<WatchEvent.Type> seen(Selection selection, WatchEvent event) {
         if (selection.isEverything()) {
             return Optional.of(event.type());

@@ -13,13 +13,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a client wants to watch.
- *
- * @param from the revision after which to begin; empty to be sent the present state first
- * @param newest whether the present state must be the newest, not just this node's own copy
- * @param bookmarks whether the client takes events that only say how far the watch is
- * @param markInitialEnd whether a bookmark says where the present state ends
- * @param duration after which the server ends the watch
+ * The parsed query parameters of a watch.
+ * @param from the revision to resume after; empty to send the current objects first
+ * @param newest true if the initial list must be linearizable instead of local
+ * @param bookmarks true if the client accepts BOOKMARK events
+ * @param markInitialEnd true to send a bookmark after the initial events
+ * @param duration the time after which the server ends the watch
  */
 record WatchRequest(
         Selection selection,
@@ -29,15 +28,16 @@ record WatchRequest(
         boolean markInitialEnd,
         Duration duration) {
     /**
-     * Where the client does not say: long enough to be cheap, short enough to move to other nodes.
-     */
+ * Long enough to make reconnects rare, and short enough to rebalance clients across nodes.
+ */
     private static final Duration USUAL_DURATION = Duration.ofMinutes(30);
 
     private static final Duration LONGEST_DURATION = Duration.ofHours(1);
 
     /**
-     * @throws ApiException 400 or 422 for parameters that mean nothing
-     */
+ * Parses the parameters of a request.
+ * @throws ApiException 400 or 422 if they are invalid
+ */
     static WatchRequest of(ApiRequest request, ResourceType type) {
         Optional<Revision> revision =
                 request.parameter("resourceVersion").map(ResourceVersions::parse);

@@ -22,17 +22,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One running watch: the present state where it is wanted, then every change, until the client
- * goes, its time is over or the store's history does not reach. Its thread holds the subscription
- * and gives it back at every end.
+ * One running watch. It sends the initial objects if requested, then each change, until the client disconnects, the timeout passes or the watch expires. The store subscription is closed on every exit.
  */
 final class WatchStream implements EventSource {
     /**
-     * How often an idle watch says how far it is, and so finds out that its client has vanished.
-     */
+ * Bookmarks report progress, and reveal a dead connection on an idle watch.
+ */
     private static final Duration BOOKMARK_INTERVAL = Duration.ofSeconds(15);
 
-    /** A watch that lags keeps old versions of objects in memory. */
+    /**
+ * A watch expires after lagging for this time, because it keeps old versions of objects in memory.
+ */
     private static final Duration MAX_LAG = Duration.ofMinutes(5);
 
     private final ResourceStore store;
@@ -49,8 +49,8 @@ final class WatchStream implements EventSource {
     private Instant caughtUp;
 
     /**
-     * The newest change that the client has been told of; the thread of the watch alone uses it.
-     */
+ * The revision of the last processed event. Accessed only by the watch's thread.
+ */
     private Revision seen;
 
     WatchStream(
@@ -129,7 +129,9 @@ final class WatchStream implements EventSource {
         }
     }
 
-    /** Whether the watch goes on. */
+    /**
+ * Handles a signal, and returns false if the watch must end.
+ */
     private boolean handle(Signal signal, EventSink sink) throws InterruptedException {
         return switch (signal) {
             case Signal.Changes(List<WatchEvent> events) -> sendAll(events, sink);

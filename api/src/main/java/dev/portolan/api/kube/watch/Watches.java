@@ -15,7 +15,9 @@ import dev.portolan.model.resource.Revision;
 import java.time.InstantSource;
 import java.util.List;
 
-/** {@code GET} with {@code watch=true}: answers with a stream of events. */
+/**
+ * The handler for {@code GET} with {@code watch=true}.
+ */
 public final class Watches {
     private final ResourceStore store;
     private final InstantSource clock;
@@ -26,11 +28,9 @@ public final class Watches {
     }
 
     /**
-     * A watch of a collection. The state from which it starts is read before the answer begins, so
-     * that a store that cannot be read is an ordinary refusal.
-     *
-     * @throws ApiException for parameters that mean nothing
-     */
+ * Starts a watch of a collection. The initial state is read before the response begins, so that an unavailable store yields an ordinary HTTP error.
+ * @throws ApiException if a parameter is invalid
+ */
     public Answer watch(ServedKind kind, Namespace namespace, ApiRequest request) {
         WatchRequest wanted = WatchRequest.of(request, kind.type());
         Presentation presentation = Presentation.of(kind, request, clock.instant());
@@ -50,7 +50,9 @@ public final class Watches {
                         store, clock, kind.type(), namespace, wanted, presentation, initial));
     }
 
-    /** Waits for a revision that a client has seen at another node. */
+    /**
+ * Waits until this node has applied a revision, which the client may have seen on another node.
+ */
     private Revision awaited(ServedKind kind, Revision revision) {
         if (revision.isAfter(store.revision())) {
             store.get(ResourceKey.of(kind.type(), "any"), new ReadLevel.NotOlderThan(revision));

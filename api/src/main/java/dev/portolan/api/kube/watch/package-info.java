@@ -1,6 +1,5 @@
 /**
- * Watches: the changes of a collection as a stream of events that a slow or vanished client cannot
- * hold up.
+ * Kubernetes watches, which stream the changes of a collection. A slow or disconnected client never blocks the store.
  */
 @NullMarked
 package dev.portolan.api.kube.watch;

@@ -19,7 +19,9 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** The building blocks of columns: names, ages, and text the way kubectl's users know it. */
+/**
+ * Factories for printer columns, and formatters that print ages, lists and selectors as kubectl does.
+ */
 public final class Cells {
     public static final PrinterColumn NAME =
             new PrinterColumn(
@@ -35,7 +37,7 @@ public final class Cells {
                     "string",
                     "",
                     0,
-                    "How long ago the object was created.",
+                    "Time since the object was created.",
                     (object, now) -> age(object.at("metadata", "creationTimestamp"), now));
 
     static final String NONE = "<none>";
@@ -43,7 +45,9 @@ public final class Cells {
 
     private Cells() {}
 
-    /** How long ago a time was, as {@code 3d4h}; {@code <unknown>} where it is not a time. */
+    /**
+ * Returns the time since a timestamp, such as {@code 3d4h}, or {@code <unknown>} if the timestamp is invalid.
+ */
     public static JsonNode age(JsonNode time, Instant now) {
         if (!time.isTextual()) {
             return TextNode.valueOf(UNKNOWN);
@@ -56,7 +60,9 @@ public final class Cells {
         }
     }
 
-    /** A duration in at most two units, as kubectl prints ages: {@code 45s}, {@code 5m30s}. */
+    /**
+ * Formats a duration in at most two units, as kubectl prints ages: {@code 45s}, {@code 5m30s}.
+ */
     public static String duration(Duration duration) {
         long seconds = duration.toSeconds();
         if (seconds < -1) {
@@ -93,7 +99,9 @@ public final class Cells {
         return small == 0 ? large + unit : large + unit + small + smallUnit;
     }
 
-    /** A column of text. */
+    /**
+ * Returns a string column.
+ */
     static PrinterColumn text(String name, String description, Function<Document, String> value) {
         return new PrinterColumn(
                 name,
@@ -104,7 +112,9 @@ public final class Cells {
                 (object, now) -> TextNode.valueOf(value.apply(object)));
     }
 
-    /** A column of text for {@code -o wide}. */
+    /**
+ * Returns a string column that is shown only with {@code -o wide}.
+ */
     static PrinterColumn wide(String name, String description, Function<Document, String> value) {
         return new PrinterColumn(
                 name,
@@ -115,7 +125,9 @@ public final class Cells {
                 (object, now) -> TextNode.valueOf(value.apply(object)));
     }
 
-    /** A column of whole numbers. */
+    /**
+ * Returns an integer column.
+ */
     static PrinterColumn number(String name, String description, ToLongFunction<Document> value) {
         return new PrinterColumn(
                 name,
@@ -130,7 +142,9 @@ public final class Cells {
         return value == (int) value ? IntNode.valueOf((int) value) : LongNode.valueOf(value);
     }
 
-    /** A column with the time since a time in the object. */
+    /**
+ * Returns a column that shows the time elapsed since a timestamp in the object.
+ */
     static PrinterColumn since(
             String name, int priority, String description, Function<Document, JsonNode> time) {
         return new PrinterColumn(
@@ -145,12 +159,16 @@ public final class Cells {
                 });
     }
 
-    /** The text of a value, or {@code <none>}. */
+    /**
+ * Returns the text, or {@code <none>} if it is empty.
+ */
     static String orNone(String text) {
         return text.isEmpty() ? NONE : text;
     }
 
-    /** The values joined by commas, or {@code <none>}. */
+    /**
+ * Joins the values with commas, or returns {@code <none>}.
+ */
     static String list(JsonNode values) {
         return orNone(join(values, JsonNode::asText));
     }
@@ -163,7 +181,9 @@ public final class Cells {
         return joined.toString();
     }
 
-    /** A map as {@code key=value,...}, ordered by key. */
+    /**
+ * Formats a map as {@code key=value,...}, sorted by key.
+ */
     static String map(JsonNode map) {
         Map<String, String> entries = new TreeMap<>();
         map.properties().forEach(e -> entries.put(e.getKey(), e.getValue().asText()));
@@ -173,7 +193,9 @@ public final class Cells {
                         .collect(Collectors.joining(",")));
     }
 
-    /** A label selector as {@code -l} takes it. */
+    /**
+ * Formats a label selector in the syntax of {@code kubectl -l}.
+ */
     static String selector(JsonNode selector) {
         String labels = map(selector.path("matchLabels"));
         String expressions = join(selector.path("matchExpressions"), Cells::expression);
@@ -195,7 +217,9 @@ public final class Cells {
         };
     }
 
-    /** The status of a condition, or an empty text. */
+    /**
+ * Returns the status of a condition, or an empty string if the object does not have it.
+ */
     static String condition(Document object, String type) {
         for (JsonNode condition : object.at("status", "conditions")) {
             if (condition.path("type").asText().equals(type)) {

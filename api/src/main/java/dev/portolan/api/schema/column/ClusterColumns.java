@@ -19,11 +19,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/** The columns of everything else that a cluster has: settings, rights, quotas, events. */
+/**
+ * The printer columns of namespaces, configuration, RBAC, quotas, events and other built-in kinds that are not workloads, networking or storage.
+ */
 public final class ClusterColumns {
     private ClusterColumns() {}
 
-    /** Name and age: for kinds about which there is no more to say. */
+    /**
+ * Returns the default columns.
+ */
     public static List<PrinterColumn> plain() {
         return List.of(NAME, AGE);
     }
@@ -43,7 +47,7 @@ public final class ClusterColumns {
                 NAME,
                 number(
                         "Data",
-                        "How many entries it has.",
+                        "Number of data entries.",
                         o -> o.at("data").size() + o.at("binaryData").size()),
                 AGE);
     }
@@ -51,40 +55,40 @@ public final class ClusterColumns {
     public static List<PrinterColumn> secrets() {
         return List.of(
                 NAME,
-                text("Type", "What it is for.", o -> o.optionalText("type").orElse("Opaque")),
-                number("Data", "How many entries it has.", o -> o.at("data").size()),
+                text("Type", "Type of the Secret.", o -> o.optionalText("type").orElse("Opaque")),
+                number("Data", "Number of data entries.", o -> o.at("data").size()),
                 AGE);
     }
 
     public static List<PrinterColumn> serviceAccounts() {
         return List.of(
                 NAME,
-                number("Secrets", "Secrets that it may use.", o -> o.at("secrets").size()),
+                number("Secrets", "Number of referenced Secrets.", o -> o.at("secrets").size()),
                 AGE);
     }
 
     public static List<PrinterColumn> events() {
         return List.of(
-                since("Last Seen", 0, "When it last happened.", ClusterColumns::lastSeen),
+                since("Last Seen", 0, "Time since the last occurrence.", ClusterColumns::lastSeen),
                 text("Type", "Normal or Warning.", o -> o.text("type")),
-                text("Reason", "What happened, in a word.", o -> o.text("reason")),
-                text("Object", "What it happened to.", ClusterColumns::involved),
+                text("Reason", "Machine-readable reason for the event.", o -> o.text("reason")),
+                text("Object", "Object that the event is about.", ClusterColumns::involved),
                 wide(
                         "Subobject",
-                        "Which part of that.",
+                        "Field path within the object.",
                         o -> o.text("involvedObject", "fieldPath")),
-                wide("Source", "Who says so.", ClusterColumns::source),
-                text("Message", "What happened, in a sentence.", o -> o.text("message").strip()),
-                since("First Seen", 1, "When it first happened.", ClusterColumns::firstSeen),
-                wide("Count", "How often.", o -> Long.toString(count(o))),
-                wide("Name", "The event's own name.", Document::name));
+                wide("Source", "Component that reported the event.", ClusterColumns::source),
+                text("Message", "Description of the event.", o -> o.text("message").strip()),
+                since("First Seen", 1, "Time since the first occurrence.", ClusterColumns::firstSeen),
+                wide("Count", "Number of occurrences.", o -> Long.toString(count(o))),
+                wide("Name", "Name of the event.", Document::name));
     }
 
     public static List<PrinterColumn> resourceQuotas() {
         return List.of(
                 NAME,
-                text("Request", "What is used of what may be requested.", o -> quota(o, false)),
-                text("Limit", "What is used of the limits.", o -> quota(o, true)),
+                text("Request", "Used and allowed resource requests.", o -> quota(o, false)),
+                text("Limit", "Used and allowed resource limits.", o -> quota(o, true)),
                 AGE);
     }
 
@@ -93,7 +97,7 @@ public final class ClusterColumns {
                 NAME,
                 text(
                         "Controller",
-                        "What it belongs to.",
+                        "Owner of the revision.",
                         o ->
                                 orNone(
                                         join(
@@ -104,7 +108,7 @@ public final class ClusterColumns {
                                                                         .toLowerCase(Locale.ROOT)
                                                                 + "/"
                                                                 + r.path("name").asText()))),
-                number("Revision", "Its number.", o -> o.at("revision").asLong()),
+                number("Revision", "Revision number.", o -> o.at("revision").asLong()),
                 AGE);
     }
 
@@ -113,7 +117,7 @@ public final class ClusterColumns {
                 NAME,
                 text(
                         "Created At",
-                        "When it was created.",
+                        "Creation timestamp.",
                         o -> o.text("metadata", "creationTimestamp")));
     }
 
@@ -122,12 +126,12 @@ public final class ClusterColumns {
                 NAME,
                 text(
                         "Role",
-                        "The role that is given.",
+                        "Role that the binding grants.",
                         o -> o.text("roleRef", "kind") + "/" + o.text("roleRef", "name")),
                 AGE,
-                wide("Users", "Who gets it.", o -> subjects(o, "User")),
-                wide("Groups", "Who gets it.", o -> subjects(o, "Group")),
-                wide("ServiceAccounts", "Who gets it.", o -> subjects(o, "ServiceAccount")));
+                wide("Users", "Users in the binding.", o -> subjects(o, "User")),
+                wide("Groups", "Groups in the binding.", o -> subjects(o, "Group")),
+                wide("ServiceAccounts", "Service accounts in the binding.", o -> subjects(o, "ServiceAccount")));
     }
 
     public static List<PrinterColumn> disruptionBudgets() {
@@ -135,11 +139,11 @@ public final class ClusterColumns {
                 NAME,
                 text(
                         "Min Available",
-                        "Pods that must stay.",
+                        "Minimum number of available pods.",
                         o -> orNotApplicable(o.text("spec", "minAvailable"))),
                 text(
                         "Max Unavailable",
-                        "Pods that may be gone.",
+                        "Maximum number of unavailable pods.",
                         o -> orNotApplicable(o.text("spec", "maxUnavailable"))),
                 number(
                         "Allowed Disruptions",
@@ -153,27 +157,27 @@ public final class ClusterColumns {
                 NAME,
                 text(
                         "Reference",
-                        "What it scales.",
+                        "Workload that is scaled.",
                         o ->
                                 o.text("spec", "scaleTargetRef", "kind")
                                         + "/"
                                         + o.text("spec", "scaleTargetRef", "name")),
-                text("Targets", "What it aims at.", ClusterColumns::targets),
+                text("Targets", "Current and target metric values.", ClusterColumns::targets),
                 text(
                         "MinPods",
-                        "The fewest pods.",
+                        "Minimum number of replicas.",
                         o -> o.optionalText("spec", "minReplicas").orElse("1")),
-                number("MaxPods", "The most pods.", o -> o.at("spec", "maxReplicas").asLong()),
+                number("MaxPods", "Maximum number of replicas.", o -> o.at("spec", "maxReplicas").asLong()),
                 number(
                         "Replicas",
-                        "The pods that there are.",
+                        "Current number of replicas.",
                         o -> o.at("status", "currentReplicas").asLong()),
                 AGE);
     }
 
     public static List<PrinterColumn> leases() {
         return List.of(
-                NAME, text("Holder", "Who has it.", o -> o.text("spec", "holderIdentity")), AGE);
+                NAME, text("Holder", "Identity of the lease holder.", o -> o.text("spec", "holderIdentity")), AGE);
     }
 
     public static List<PrinterColumn> priorityClasses() {
@@ -182,12 +186,12 @@ public final class ClusterColumns {
                 number("Value", "The priority.", o -> o.at("value").asLong()),
                 text(
                         "Global-Default",
-                        "Whether pods without a class get it.",
+                        "Whether this is the default for pods without a class.",
                         o -> Boolean.toString(o.at("globalDefault").asBoolean())),
                 AGE,
                 text(
                         "PreemptionPolicy",
-                        "Whether it may push others away.",
+                        "Whether pods may preempt lower-priority pods.",
                         o -> o.optionalText("preemptionPolicy").orElse("PreemptLowerPriority")));
     }
 
@@ -232,7 +236,9 @@ public final class ClusterColumns {
         return host.isEmpty() ? component : component + ", " + host;
     }
 
-    /** What is used of what may be, of requests or of limits. */
+    /**
+ * Formats {@code resource: used/hard} for the quota's {@code limits.*} entries if {@code limits} is true, or else for all other entries.
+ */
     static String quota(Document quota, boolean limits) {
         List<String> parts = new ArrayList<>();
         TreeMap<String, String> hard = new TreeMap<>(quota.textMap("status", "hard"));

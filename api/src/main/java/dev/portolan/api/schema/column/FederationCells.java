@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The cells of Portolan's own kinds that are more than a value at a path, by name. */
+/**
+ * The printer column functions for cells that JSONPath cannot express. A bundled CRD refers to one by name in a column's {@code function} field.
+ */
 public final class FederationCells {
     private static final Map<String, PrinterColumn.Cell> BY_NAME =
             Map.ofEntries(
@@ -36,7 +38,9 @@ public final class FederationCells {
 
     private FederationCells() {}
 
-    /** The cell of that name. */
+    /**
+ * Returns the function with the given name, if it exists.
+ */
     public static Optional<PrinterColumn.Cell> byName(String name) {
         return Optional.ofNullable(BY_NAME.get(name));
     }
@@ -59,7 +63,9 @@ public final class FederationCells {
         return Integer.toString(nodes);
     }
 
-    /** {@code 11.3ms gcp-london}: the shortest median that this member measured. */
+    /**
+ * Formats the member's lowest median latency and its target, such as {@code 11.3ms gcp-london}.
+ */
     private static String nearest(Document member) {
         String to = "";
         double millis = Double.MAX_VALUE;
@@ -73,7 +79,9 @@ public final class FederationCells {
         return to.isEmpty() ? Cells.NONE : String.format(Locale.ROOT, "%.1fms %s", millis, to);
     }
 
-    /** {@code Deployment/web,Service}: what the policy's selectors name. */
+    /**
+ * Formats the policy's resource selectors, such as {@code Deployment/web,Service}.
+ */
     private static String selects(Document policy) {
         return Cells.orNone(
                 Cells.join(
@@ -99,7 +107,9 @@ public final class FederationCells {
                 + workload.path("name").asText();
     }
 
-    /** {@code aws-frankfurt=2,gcp-london=1}; names alone for what has no replicas. */
+    /**
+ * Formats replicas per cluster, such as {@code aws-frankfurt=2,gcp-london=1}, or only the cluster names for an object without replicas.
+ */
     private static String clusters(Document placement) {
         boolean counted = placement.at("spec", "replicas").asInt() > 0;
         return Cells.orNone(
@@ -113,7 +123,9 @@ public final class FederationCells {
                                         : share.path("cluster").asText()));
     }
 
-    /** Ready replicas of those wanted; clusters that have the object, where it has no replicas. */
+    /**
+ * Formats ready/desired replicas, or applied/selected clusters for an object without replicas.
+ */
     private static String placementReady(Document placement) {
         int wanted = placement.at("spec", "replicas").asInt();
         int ready = 0;
@@ -128,7 +140,9 @@ public final class FederationCells {
         return applied + "/" + placement.items("spec", "clusters").size();
     }
 
-    /** A duplicated workload has its replicas in every cluster. */
+    /**
+ * Returns the desired replicas across all clusters. In Duplicate mode, every cluster runs the requested number.
+ */
     private static int wanted(Document placement, int asked) {
         int placed = placement.at("status", "unplaced").asInt();
         for (JsonNode share : placement.at("spec", "clusters")) {
@@ -137,7 +151,9 @@ public final class FederationCells {
         return Math.max(asked, placed);
     }
 
-    /** {@code aws-frankfurt: requests.cpu 2/4}, for each cluster with limits of its own. */
+    /**
+ * Formats the usage of each per-cluster limit, such as {@code aws-frankfurt: requests.cpu 2/4}.
+ */
     private static String quotaClusters(Document quota) {
         return Cells.orNone(
                 Cells.join(
@@ -168,7 +184,9 @@ public final class FederationCells {
         return ready + "/" + service.items("spec", "endpoints").size();
     }
 
-    /** {@code gcp-london=12s}: how far each copy is behind. */
+    /**
+ * Formats the lag of each volume replica, such as {@code gcp-london=12s}.
+ */
     private static String lag(Document application) {
         return Cells.orNone(
                 Cells.join(

@@ -9,10 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The part of JSONPath that CustomResourceDefinitions use: fields ({@code .a.b}, {@code
- * .a['b.c']}), positions ({@code [0]}, {@code [-1]}), everything ({@code [*]}) and filters on
- * equality ({@code [?(@.type=="Ready")]}).
- *
+ * The subset of JSONPath that CRD printer columns use: fields ({@code .a.b}, {@code .a['b.c']}), indexes ({@code [0]}, {@code [-1]}), wildcards ({@code [*]}) and equality filters ({@code [?(@.type=="Ready")]}).
  * @see <a href="https://kubernetes.io/docs/reference/kubectl/jsonpath/">JSONPath support</a>
  */
 public final class JsonPath {
@@ -39,8 +36,9 @@ public final class JsonPath {
     }
 
     /**
-     * @throws IllegalArgumentException when the path is not one of this part of the language
-     */
+ * Parses a path.
+ * @throws IllegalArgumentException if it is malformed or uses unsupported syntax
+ */
     public static JsonPath parse(String text) {
         String path =
                 text.startsWith("{") && text.endsWith("}")
@@ -79,12 +77,16 @@ public final class JsonPath {
         return new Step.Equal(parse(matcher.group("left").trim()), matcher.group("right"));
     }
 
-    /** The first value at this path other than null. */
+    /**
+ * Returns the first non-null match.
+ */
     public Optional<JsonNode> first(JsonNode root) {
         return all(root).stream().findFirst();
     }
 
-    /** Every value at this path other than null, in the order of the document. */
+    /**
+ * Returns all non-null matches in document order.
+ */
     public List<JsonNode> all(JsonNode root) {
         List<JsonNode> nodes = List.of(root);
         for (Step step : steps) {

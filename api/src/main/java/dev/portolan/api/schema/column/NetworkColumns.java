@@ -14,7 +14,9 @@ import dev.portolan.model.resource.Document;
 
 import java.util.List;
 
-/** The columns of services and what belongs to them. */
+/**
+ * The printer columns of Services, endpoints, Ingresses and NetworkPolicies.
+ */
 public final class NetworkColumns {
     private NetworkColumns() {}
 
@@ -23,14 +25,14 @@ public final class NetworkColumns {
                 NAME,
                 text(
                         "Type",
-                        "How it can be reached.",
+                        "Type of the Service.",
                         o -> o.optionalText("spec", "type").orElse("ClusterIP")),
                 text(
                         "Cluster-IP",
-                        "Its address inside the cluster.",
+                        "Cluster-internal IP address.",
                         o -> orNone(o.text("spec", "clusterIP"))),
-                text("External-IP", "Its addresses outside.", NetworkColumns::externalIp),
-                text("Port(s)", "Its ports.", NetworkColumns::ports),
+                text("External-IP", "External addresses.", NetworkColumns::externalIp),
+                text("Port(s)", "Exposed ports.", NetworkColumns::ports),
                 AGE,
                 wide(
                         "Selector",
@@ -48,14 +50,14 @@ public final class NetworkColumns {
     public static List<PrinterColumn> endpointSlices() {
         return List.of(
                 NAME,
-                text("AddressType", "What its addresses are.", o -> o.text("addressType")),
+                text("AddressType", "Type of the endpoint addresses.", o -> o.text("addressType")),
                 text(
                         "Ports",
-                        "Its ports.",
+                        "Endpoint ports.",
                         o -> orUnset(join(o.at("ports"), p -> p.path("port").asText("*")))),
                 text(
                         "Endpoints",
-                        "Its addresses.",
+                        "Endpoint addresses.",
                         o ->
                                 orUnset(
                                         join(
@@ -67,20 +69,20 @@ public final class NetworkColumns {
     public static List<PrinterColumn> ingresses() {
         return List.of(
                 NAME,
-                text("Class", "What serves it.", o -> orNone(o.text("spec", "ingressClassName"))),
-                text("Hosts", "Host names that it answers for.", NetworkColumns::hosts),
-                text("Address", "Where it can be reached.", o -> ingressAddresses(o)),
-                text("Ports", "Its ports.", o -> o.has("spec", "tls") ? "80, 443" : "80"),
+                text("Class", "Name of the IngressClass.", o -> orNone(o.text("spec", "ingressClassName"))),
+                text("Hosts", "Host names in the rules.", NetworkColumns::hosts),
+                text("Address", "Load balancer addresses.", o -> ingressAddresses(o)),
+                text("Ports", "Exposed ports.", o -> o.has("spec", "tls") ? "80, 443" : "80"),
                 AGE);
     }
 
     public static List<PrinterColumn> ingressClasses() {
         return List.of(
                 NAME,
-                text("Controller", "What serves it.", o -> o.text("spec", "controller")),
+                text("Controller", "Controller that implements the class.", o -> o.text("spec", "controller")),
                 text(
                         "Parameters",
-                        "More about it.",
+                        "Name of the parameters object.",
                         o -> orNone(o.text("spec", "parameters", "name"))),
                 AGE);
     }
@@ -90,7 +92,7 @@ public final class NetworkColumns {
                 NAME,
                 text(
                         "Pod-Selector",
-                        "The pods that it is for.",
+                        "Pods that the policy applies to.",
                         o -> Cells.selector(o.at("spec", "podSelector"))),
                 AGE);
     }

@@ -15,7 +15,9 @@ import dev.portolan.model.resource.Document;
 import java.time.Instant;
 import java.util.List;
 
-/** The columns of pods and of the nodes that they run on. */
+/**
+ * The printer columns of Pods and Nodes.
+ */
 public final class PodColumns {
     private static final String ROLE = "node-role.kubernetes.io/";
 
@@ -24,42 +26,42 @@ public final class PodColumns {
     public static List<PrinterColumn> pods() {
         return List.of(
                 NAME,
-                text("Ready", "Containers that are ready, of all.", PodColumns::ready),
-                text("Status", "What the pod is doing.", PodColumns::status),
+                text("Ready", "Ready containers out of the total.", PodColumns::ready),
+                text("Status", "Aggregate status of the pod.", PodColumns::status),
                 new PrinterColumn(
                         "Restarts",
                         "string",
                         "",
                         0,
-                        "How often containers were restarted.",
+                        "Number of container restarts.",
                         PodColumns::restarts),
                 AGE,
                 wide("IP", "The pod's address.", o -> orNone(o.text("status", "podIP"))),
-                wide("Node", "The node that it runs on.", o -> orNone(o.text("spec", "nodeName"))),
+                wide("Node", "Node that runs the pod.", o -> orNone(o.text("spec", "nodeName"))),
                 wide(
                         "Nominated Node",
-                        "The node that room is made on.",
+                        "Node nominated by preemption.",
                         o -> orNone(o.text("status", "nominatedNodeName"))),
-                wide("Readiness Gates", "Extra conditions that hold, of all.", PodColumns::gates));
+                wide("Readiness Gates", "Passing readiness gates out of the total.", PodColumns::gates));
     }
 
     public static List<PrinterColumn> nodes() {
         return List.of(
                 NAME,
-                text("Status", "Whether the node takes pods.", PodColumns::nodeStatus),
-                text("Roles", "What the node is for.", PodColumns::roles),
+                text("Status", "Whether the node is ready and schedulable.", PodColumns::nodeStatus),
+                text("Roles", "Roles of the node.", PodColumns::roles),
                 AGE,
                 text("Version", "The kubelet's version.", o -> info(o, "kubeletVersion")),
                 wide(
                         "Internal-IP",
-                        "Its address inside the cluster.",
+                        "Internal IP address.",
                         o -> address(o, "InternalIP")),
-                wide("External-IP", "Its address outside.", o -> address(o, "ExternalIP")),
-                wide("OS-Image", "What it runs.", o -> info(o, "osImage")),
-                wide("Kernel-Version", "Its kernel.", o -> info(o, "kernelVersion")),
+                wide("External-IP", "External IP address.", o -> address(o, "ExternalIP")),
+                wide("OS-Image", "Operating system image.", o -> info(o, "osImage")),
+                wide("Kernel-Version", "Kernel version.", o -> info(o, "kernelVersion")),
                 wide(
                         "Container-Runtime",
-                        "What runs its containers.",
+                        "Container runtime and version.",
                         o -> info(o, "containerRuntimeVersion")));
     }
 
@@ -99,7 +101,7 @@ public final class PodColumns {
         for (JsonNode container : pod.at("status", "containerStatuses")) {
             restarts += container.path("restartCount").asLong();
             String end = container.path("lastState").path("terminated").path("finishedAt").asText();
-            // RFC 3339 in UTC orders as text.
+            // RFC 3339 timestamps in UTC sort lexicographically.
             last = end.compareTo(last) > 0 ? end : last;
         }
         return restarts == 0 || last.isEmpty()

@@ -14,7 +14,9 @@ import dev.portolan.model.resource.Document;
 
 import java.util.List;
 
-/** The columns of volumes, claims, classes and snapshots. */
+/**
+ * The printer columns of PersistentVolumes, PersistentVolumeClaims and StorageClasses.
+ */
 public final class StorageColumns {
     private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 
@@ -23,23 +25,23 @@ public final class StorageColumns {
     public static List<PrinterColumn> claims() {
         return List.of(
                 NAME,
-                text("Status", "What has become of the claim.", StorageColumns::phase),
+                text("Status", "Phase of the claim.", StorageColumns::phase),
                 text(
                         "Volume",
-                        "The volume that it is bound to.",
+                        "Name of the bound volume.",
                         o -> o.text("spec", "volumeName")),
-                text("Capacity", "The size of that.", o -> o.text("status", "capacity", "storage")),
+                text("Capacity", "Capacity of the bound volume.", o -> o.text("status", "capacity", "storage")),
                 text(
                         "Access Modes",
-                        "How it may be mounted.",
+                        "Access modes of the bound volume.",
                         o -> modes(o.at("status", "accessModes"))),
                 text(
                         "StorageClass",
-                        "The class that it asks for.",
+                        "Requested StorageClass.",
                         o -> o.text("spec", "storageClassName")),
                 text(
                         "VolumeAttributesClass",
-                        "The class of its attributes.",
+                        "Requested VolumeAttributesClass.",
                         o -> orUnset(o.text("spec", "volumeAttributesClassName"))),
                 AGE,
                 wide("VolumeMode", "Filesystem or Block.", o -> o.text("spec", "volumeMode")));
@@ -48,23 +50,23 @@ public final class StorageColumns {
     public static List<PrinterColumn> volumes() {
         return List.of(
                 NAME,
-                text("Capacity", "Its size.", o -> o.text("spec", "capacity", "storage")),
+                text("Capacity", "Capacity of the volume.", o -> o.text("spec", "capacity", "storage")),
                 text(
                         "Access Modes",
-                        "How it may be mounted.",
+                        "Access modes of the volume.",
                         o -> modes(o.at("spec", "accessModes"))),
                 text(
                         "Reclaim Policy",
-                        "What happens to it after its claim.",
+                        "Action taken when the volume is released.",
                         o -> o.text("spec", "persistentVolumeReclaimPolicy")),
-                text("Status", "What has become of it.", StorageColumns::phase),
-                text("Claim", "The claim that it is bound to.", StorageColumns::claim),
-                text("StorageClass", "Its class.", o -> o.text("spec", "storageClassName")),
+                text("Status", "Phase of the volume.", StorageColumns::phase),
+                text("Claim", "Name of the bound claim.", StorageColumns::claim),
+                text("StorageClass", "StorageClass of the volume.", o -> o.text("spec", "storageClassName")),
                 text(
                         "VolumeAttributesClass",
-                        "The class of its attributes.",
+                        "VolumeAttributesClass of the volume.",
                         o -> orUnset(o.text("spec", "volumeAttributesClassName"))),
-                text("Reason", "Why it failed.", o -> o.text("status", "reason")),
+                text("Reason", "Reason for a failure.", o -> o.text("status", "reason")),
                 AGE,
                 wide("VolumeMode", "Filesystem or Block.", o -> o.text("spec", "volumeMode")));
     }
@@ -76,16 +78,16 @@ public final class StorageColumns {
                         "string",
                         "name",
                         0,
-                        "Name of the class; the default one says so.",
+                        "Name of the class, marked if it is the default.",
                         (object, now) -> TextNode.valueOf(className(object))),
-                text("Provisioner", "What makes its volumes.", o -> o.text("provisioner")),
+                text("Provisioner", "Provisioner that creates the volumes.", o -> o.text("provisioner")),
                 text(
                         "ReclaimPolicy",
-                        "What happens to volumes after their claim.",
+                        "Action taken when a volume is released.",
                         o -> o.optionalText("reclaimPolicy").orElse("Delete")),
                 text(
                         "VolumeBindingMode",
-                        "When volumes are made.",
+                        "Timing of provisioning and binding.",
                         o -> o.optionalText("volumeBindingMode").orElse("Immediate")),
                 text(
                         "AllowVolumeExpansion",

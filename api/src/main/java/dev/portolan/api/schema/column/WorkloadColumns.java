@@ -22,7 +22,9 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 
-/** The columns of what runs pods. */
+/**
+ * The printer columns of Deployments, StatefulSets, Jobs and the other workload kinds.
+ */
 public final class WorkloadColumns {
     private static final PrinterColumn CONTAINERS =
             wide(
@@ -45,14 +47,14 @@ public final class WorkloadColumns {
     public static List<PrinterColumn> deployments() {
         return List.of(
                 NAME,
-                text("Ready", "Ready pods of those that are wanted.", o -> ready(o, "replicas")),
+                text("Ready", "Ready pods out of the desired number.", o -> ready(o, "replicas")),
                 number(
                         "Up-to-date",
                         "Pods that have the newest template.",
                         o -> status(o, "updatedReplicas")),
                 number(
                         "Available",
-                        "Pods that have been ready for long enough.",
+                        "Pods that have been ready for minReadySeconds.",
                         o -> status(o, "availableReplicas")),
                 AGE,
                 CONTAINERS,
@@ -63,7 +65,7 @@ public final class WorkloadColumns {
     public static List<PrinterColumn> statefulSets() {
         return List.of(
                 NAME,
-                text("Ready", "Ready pods of those that are wanted.", o -> ready(o, "replicas")),
+                text("Ready", "Ready pods out of the desired number.", o -> ready(o, "replicas")),
                 AGE,
                 CONTAINERS,
                 IMAGES);
@@ -72,7 +74,7 @@ public final class WorkloadColumns {
     public static List<PrinterColumn> replicaSets() {
         return List.of(
                 NAME,
-                number("Desired", "Pods that are wanted.", WorkloadColumns::replicas),
+                number("Desired", "Desired number of pods.", WorkloadColumns::replicas),
                 number("Current", "Pods that exist.", o -> status(o, "replicas")),
                 number("Ready", "Pods that are ready.", o -> status(o, "readyReplicas")),
                 AGE,
@@ -84,7 +86,7 @@ public final class WorkloadColumns {
     public static List<PrinterColumn> replicationControllers() {
         return List.of(
                 NAME,
-                number("Desired", "Pods that are wanted.", WorkloadColumns::replicas),
+                number("Desired", "Desired number of pods.", WorkloadColumns::replicas),
                 number("Current", "Pods that exist.", o -> status(o, "replicas")),
                 number("Ready", "Pods that are ready.", o -> status(o, "readyReplicas")),
                 AGE,
@@ -114,7 +116,7 @@ public final class WorkloadColumns {
                         o -> status(o, "updatedNumberScheduled")),
                 number(
                         "Available",
-                        "Pods that have been ready for long enough.",
+                        "Pods that have been ready for minReadySeconds.",
                         o -> status(o, "numberAvailable")),
                 text(
                         "Node Selector",
@@ -129,17 +131,17 @@ public final class WorkloadColumns {
     public static List<PrinterColumn> jobs() {
         return List.of(
                 NAME,
-                text("Status", "What has become of the job.", WorkloadColumns::jobStatus),
+                text("Status", "Status of the job.", WorkloadColumns::jobStatus),
                 text(
                         "Completions",
-                        "Pods that ended well, of those that are wanted.",
+                        "Succeeded pods out of the desired completions.",
                         WorkloadColumns::completions),
                 new PrinterColumn(
                         "Duration",
                         "string",
                         "",
                         0,
-                        "Time from the start to the end.",
+                        "Run time of the job.",
                         WorkloadColumns::jobDuration),
                 AGE,
                 CONTAINERS,
@@ -150,16 +152,16 @@ public final class WorkloadColumns {
     public static List<PrinterColumn> cronJobs() {
         return List.of(
                 NAME,
-                text("Schedule", "When it runs, in cron format.", o -> o.text("spec", "schedule")),
+                text("Schedule", "Schedule in cron format.", o -> o.text("spec", "schedule")),
                 text(
                         "Timezone",
                         "The time zone of the schedule.",
                         o -> Cells.orNone(o.text("spec", "timeZone"))),
                 text(
                         "Suspend",
-                        "Whether it starts no more jobs.",
+                        "Whether new jobs are suspended.",
                         o -> o.at("spec", "suspend").asBoolean() ? "True" : "False"),
-                number("Active", "Jobs that run now.", o -> o.items("status", "active").size()),
+                number("Active", "Number of running jobs.", o -> o.items("status", "active").size()),
                 since(
                         "Last Schedule",
                         0,

@@ -1,6 +1,5 @@
 /**
- * The cells of the tables that {@code kubectl get} prints, computed from an object and the time. A
- * cell is a pure function.
+ * The printer columns of {@code kubectl get}. Each cell is a pure function of an object and the current time.
  */
 @NullMarked
 package dev.portolan.api.schema.column;

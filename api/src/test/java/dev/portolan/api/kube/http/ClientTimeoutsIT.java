@@ -39,8 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Each test shortens one timeout. The server answers with an endless list, so only that timeout can
- * end the request.
+ * Tests the timeouts for slow clients. Each test shortens one, and the server sends an endless list, so only that timeout can end the request.
  */
 @Timeout(60)
 class ClientTimeoutsIT {

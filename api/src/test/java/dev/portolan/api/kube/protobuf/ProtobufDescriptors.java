@@ -29,7 +29,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 
-/** Makes the set of descriptors that the module carries, from Kubernetes' Java client. */
+/**
+ * The generator of the descriptor set that {@link ProtobufKinds} loads. The descriptors come from the Kubernetes Java client.
+ */
 final class ProtobufDescriptors {
     private static final List<FileDescriptor> WANTED =
             List.of(
@@ -52,14 +54,18 @@ final class ProtobufDescriptors {
 
     private ProtobufDescriptors() {}
 
-    /** Writes the file that the module carries; the argument is where to. */
+    /**
+ * Writes the gzipped descriptor set to the path in the first argument.
+ */
     public static void main(String[] args) throws IOException {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(args[0])))) {
             generate().writeTo(out);
         }
     }
 
-    /** Every file that is wanted, after those that it imports. */
+    /**
+ * Returns the included files, each after the files that it imports.
+ */
     static FileDescriptorSet generate() {
         Set<FileDescriptor> ordered = new LinkedHashSet<>();
         WANTED.forEach(file -> add(file, ordered));

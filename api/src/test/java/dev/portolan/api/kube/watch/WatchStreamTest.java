@@ -57,7 +57,9 @@ class WatchStreamTest {
         assertThat(events.getLast().text("object", "code")).isEqualTo("410");
     }
 
-    /** Takes three minutes for an event, and leaves after three events. */
+    /**
+ * A client that takes three minutes to read each event, and disconnects after three events.
+ */
     private final class SlowClient implements EventSource.EventSink {
         @Override
         public boolean send(Supplier<Optional<byte[]>> encoder) {

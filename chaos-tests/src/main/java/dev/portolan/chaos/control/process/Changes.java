@@ -10,9 +10,13 @@ import dev.portolan.model.control.NodeName;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What the {@link Door} answers about the cluster's nodes. */
+/**
+ * Handlers for the membership requests of the {@link Door}. Each returns the response line.
+ */
 record Changes(ControlCluster cluster) {
-    /** {@code NAME:ROLE}, a word each, as the leader sees them; {@code unknown} without it. */
+    /**
+ * Returns {@code NAME:ROLE} for each node as the leader sees it, or {@code unknown} if the leader's view is unavailable.
+ */
     String nodes() {
         ControlCluster.View view = cluster.nodes();
         return view.isLeaders()

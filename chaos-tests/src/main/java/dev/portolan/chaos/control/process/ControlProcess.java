@@ -22,13 +22,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Main class: a control node and its {@link Door}, until standard input ends, which it does when
- * the process that started this one is gone. A node that refuses to start says so in a line {@code
- * node=refused cause="..."}, one that has to stop in {@code node=halted cause="..."}.
- *
- * <p>Arguments: the node's name; its data directory; the door's {@code HOST:PORT}; an {@link
- * Engine}; {@code found} or {@code join}; {@code NAME=HOST:PORT,...} for the nodes as the cluster
- * knows them; the same for those that this node reaches elsewhere.
+ * The main class of a node under test. Runs a control node and its {@link Door} until standard input closes, which happens when the parent process exits. A node that refuses to start logs {@code node=refused cause="..."}, and one that halts logs {@code node=halted cause="..."}.
+ * 
+ * <p>Arguments: the node name; the data directory; the {@code HOST:PORT} for clients; an {@link Engine}; {@code found} (bootstrap) or {@code join}; the membership as {@code NAME=HOST:PORT,...}; and, in the same format, addresses to dial instead of those in the membership.
  */
 public final class ControlProcess {
     private static final Logger LOG = LoggerFactory.getLogger(ControlProcess.class);
@@ -51,9 +47,9 @@ public final class ControlProcess {
         ServerSocket listener =
                 new ServerSocket(
                         Integer.parseInt(door[1]), DOOR_BACKLOG, InetAddress.getByName(door[0]));
-        Thread.ofVirtual().name("door").start(new Door(node, listener));
+        Thread.ofVirtual().name("line-protocol").start(new Door(node, listener));
         while (System.in.read() >= 0) {
-            // Nobody says anything here; what counts is the end.
+            // The parent sends no input. Wait for EOF.
         }
         Runtime.getRuntime().halt(0);
     }
@@ -80,7 +76,9 @@ public final class ControlProcess {
                 .toList();
     }
 
-    /** That of all nodes, in a folder beside their data; who starts the nodes makes it. */
+    /**
+ * Opens the certificate authority that all nodes share. The parent creates it beside their data directories before it starts them.
+ */
     public static CertificateAuthority authority(Path pki) {
         return CertificateAuthority.in(pki, "chaos", InstantSource.system());
     }

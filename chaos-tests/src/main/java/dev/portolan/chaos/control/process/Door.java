@@ -31,28 +31,26 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * Lets clients use a node: a request is a line of words, and so is its answer ({@code dump} ends
- * with a line {@code end}). Values are words. One connection is served in the order of its
- * requests.
- *
+ * Exposes a control node to test clients over TCP. A request is one line of space-separated words, and so is its response, except that {@code dump} sends many lines and a final {@code end}. Values contain no spaces. Requests on one connection are handled in order.
+ * 
  * <pre>
  * read KEY                     found REVISION VALUE | none
  * create KEY VALUE             written REVISION | exists
  * put KEY VALUE                written REVISION | missing
  * swap KEY VALUE REVISION      written REVISION | conflict | missing
- * dump                         KEY REVISION VALUE, a line each
- * term                         that in which the node leads, 0 if it does not
+ * dump                         KEY REVISION VALUE (one line per key)
+ * term                         TERM (0 unless the node is the leader)
  * status                       REVISION CHECKSUM
  * ready MILLIS                 ready
- * compact                      begun: a snapshot, and the log is shortened
+ * compact                      begun (starts a snapshot and log compaction)
  * nodes                        NAME:ROLE ... | unknown
- * add NAME HOST PORT           done NAME | refused REASON WORDS
- * remove NAME                  as above
- * transfer NAME                as above
+ * add NAME HOST PORT           done NAME | refused REASON MESSAGE
+ * remove NAME                  done NAME | refused REASON MESSAGE
+ * transfer NAME                done NAME | refused REASON MESSAGE
  * gauge                        MEMORY THREADS FILES
  * </pre>
- *
- * Any of them may be answered {@code failed REASON}, with the reasons of {@link StoreException}.
+ * 
+ * Any request may also return {@code failed REASON}, with a reason of {@link StoreException}.
  */
 final class Door implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(Door.class);
@@ -75,7 +73,7 @@ final class Door implements Runnable {
                 Socket socket = listener.accept();
                 Thread.ofVirtual().start(() -> serve(socket));
             } catch (IOException e) {
-                LOG.error("door=closed", e);
+                LOG.error("event=accept_failed", e);
                 return;
             }
         }
@@ -95,7 +93,7 @@ final class Door implements Runnable {
                 out.flush();
             }
         } catch (IOException e) {
-            LOG.debug("door=client gone", e);
+            LOG.debug("event=client_disconnected", e);
         }
     }
 
@@ -126,10 +124,10 @@ final class Door implements Runnable {
                 case "remove" -> changes.remove(words[1]);
                 case "transfer" -> changes.transfer(words[1]);
                 case "gauge" -> Gauge.read();
-                default -> throw new IllegalArgumentException("no such request: " + words[0]);
+                default -> throw new IllegalArgumentException("unknown request: " + words[0]);
             };
         } catch (StoreException e) {
-            LOG.debug("door=failed request={}", words[0], e);
+            LOG.debug("event=request_failed request={}", words[0], e);
             return "failed " + e.reason();
         }
     }

@@ -5,14 +5,15 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 
-/** What this process holds. */
+/**
+ * Measures this process's resource usage for the soak test.
+ */
 final class Gauge {
     private Gauge() {}
 
     /**
-     * Bytes in use after a collection, on the heap and in buffers beside it; threads; open files,
-     * {@code 0} where the system does not tell.
-     */
+ * Returns three space-separated numbers: the bytes of heap and buffer pools in use after a garbage collection, the thread count, and the open file count ({@code 0} if the platform does not report it).
+ */
     static String read() {
         System.gc();
         long memory = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();

@@ -1,6 +1,5 @@
 /**
- * One node of the control cluster as a process of its own, with nothing around it: {@link
- * dev.portolan.chaos.control.process.ControlProcess} and the door through which it is used.
+ * The process under test: {@link dev.portolan.chaos.control.process.ControlProcess} runs one control node without the rest of the daemon, and serves test clients over a line protocol.
  */
 @NullMarked
 package dev.portolan.chaos.control.process;

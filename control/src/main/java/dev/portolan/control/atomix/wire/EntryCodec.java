@@ -18,9 +18,7 @@ import io.atomix.protocols.raft.storage.log.entry.TimestampedEntry;
 import java.util.List;
 
 /**
- * The entries of the log as they travel. The log has one service and one operation, so neither they
- * nor the service's configuration, which the library would read with its own serializer, are taken
- * from the network.
+ * The wire format of Atomix log entries. The log has one service and one operation, so the decoder supplies them locally. The same goes for the service configuration, which Atomix would deserialize with Kryo.
  */
 public final class EntryCodec {
     private static final int INITIALIZE = 1;
@@ -36,7 +34,9 @@ public final class EntryCodec {
                             ReadConsistency.LINEARIZABLE_LEASE,
                             ReadConsistency.LINEARIZABLE));
 
-    /** The fewest bytes of an entry: its type, term and time. */
+    /**
+ * The size of the header: type, term and timestamp.
+ */
     static final int SMALLEST = 1 + 2 * Long.BYTES;
 
     private final String service;
@@ -44,10 +44,10 @@ public final class EntryCodec {
     private final OperationId write;
 
     /**
-     * @param service the only one that the log has
-     * @param configuration of the service, as the library stores it
-     * @param write the only operation that is written to the log
-     */
+ * @param service the name of the log's only service
+ * @param configuration the service configuration in Atomix's serialized form
+ * @param write the only operation written to the log
+ */
     public EntryCodec(String service, byte[] configuration, OperationId write) {
         this.service = service;
         this.configuration = configuration.clone();
@@ -86,7 +86,7 @@ public final class EntryCodec {
                 head(out, COMMAND, command);
                 if (!command.operation().id().id().equals(write.id())) {
                     throw new IllegalArgumentException(
-                            "the log holds an operation " + command.operation().id());
+                            "unsupported operation in log entry: " + command.operation().id());
                 }
                 out.number(command.session());
                 out.number(command.sequenceNumber());
@@ -94,7 +94,7 @@ public final class EntryCodec {
             }
             default ->
                     throw new IllegalArgumentException(
-                            "the log holds an entry that is not ours: " + entry);
+                            "unsupported log entry: " + entry);
         }
     }
 
@@ -126,7 +126,7 @@ public final class EntryCodec {
                             in.natural(),
                             in.natural(),
                             new PrimitiveOperation(write, in.bytes()));
-            default -> throw in.malformed("an entry of the unknown type " + type);
+            default -> throw in.malformed("unknown entry type " + type);
         };
     }
 
@@ -135,7 +135,7 @@ public final class EntryCodec {
         long[] commands = Parts.numbers(in);
         long[] events = Parts.numbers(in);
         if (commands.length != sessions.length || events.length != sessions.length) {
-            throw in.malformed("an entry with parts of different lengths");
+            throw in.malformed("the arrays of a keep-alive entry differ in length");
         }
         return new KeepAliveEntry(term, time, sessions, commands, events);
     }
@@ -148,7 +148,7 @@ public final class EntryCodec {
 
     private void check(String named) {
         if (!named.equals(service)) {
-            throw new IllegalArgumentException("the log holds a service called " + named);
+            throw new IllegalArgumentException("unknown service in log entry: " + named);
         }
     }
 }

@@ -6,10 +6,8 @@ import dev.portolan.control.peer.WireWriter;
 import java.util.List;
 
 /**
- * The values of a closed choice by their numbers on the wire, which do not change when the library
- * orders its constants anew.
- *
- * @param values number one first
+ * Encodes an enum with fixed one-byte codes, which stay the same if Atomix reorders its constants.
+ * @param values the constants in code order, starting at code 1
  */
 record Numbered<E extends Enum<E>>(List<E> values) {
     Numbered {
@@ -19,7 +17,7 @@ record Numbered<E extends Enum<E>>(List<E> values) {
     void write(WireWriter out, E value) {
         int position = values.indexOf(value);
         if (position < 0) {
-            throw new IllegalArgumentException(value + " has no number");
+            throw new IllegalArgumentException(value + " has no wire code");
         }
         out.tag(position + 1);
     }
@@ -27,7 +25,7 @@ record Numbered<E extends Enum<E>>(List<E> values) {
     E read(WireReader in) {
         int number = in.tag();
         if (number < 1 || number > values.size()) {
-            throw in.malformed(number + " stands for none of " + values);
+            throw in.malformed("unknown code " + number + " for " + values);
         }
         return values.get(number - 1);
     }

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** What several messages have in common: members, and how a request went. */
+/**
+ * Codecs for the fields that several Atomix messages share: members, arrays of longs, and the response status.
+ */
 final class Parts {
     private static final Numbered<RaftMember.Type> MEMBER_TYPES =
             new Numbered<>(
@@ -41,7 +43,9 @@ final class Parts {
                             RaftError.Type.CONFIGURATION_ERROR,
                             RaftError.Type.UNAVAILABLE));
 
-    /** The fewest bytes of a member: an empty name, its type, a time. */
+    /**
+ * The size of a member with an empty name: name length, type and timestamp.
+ */
     private static final int SMALLEST_MEMBER = Short.BYTES + 1 + Long.BYTES + Integer.BYTES;
 
     private static final int MOST_MEMBERS = 64;
@@ -49,10 +53,9 @@ final class Parts {
     private Parts() {}
 
     /**
-     * How a request went.
-     *
-     * @param error what went wrong, where the library says it
-     */
+ * The status that starts every response.
+ * @param error the failure, if Atomix reported one
+ */
     record Outcome(RaftResponse.Status status, @Nullable RaftError error) {
         static Outcome of(RaftResponse response) {
             return new Outcome(response.status(), response.error());
@@ -104,7 +107,9 @@ final class Parts {
                 id(in), MEMBER_TYPES.read(in), Instant.ofEpochSecond(in.number(), in.integer()));
     }
 
-    /** Members, or that there are none to tell. */
+    /**
+ * Writes a list of members; null is written as an empty list.
+ */
     static void members(WireWriter out, @Nullable Collection<RaftMember> members) {
         Collection<RaftMember> known = members == null ? List.of() : members;
         out.integer(known.size());

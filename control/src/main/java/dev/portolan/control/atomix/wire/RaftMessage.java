@@ -3,5 +3,7 @@ package dev.portolan.control.atomix.wire;
 import dev.portolan.control.peer.MessageKind;
 import dev.portolan.control.peer.WireCodec;
 
-/** One request of Raft and its reply. */
+/**
+ * One Atomix Raft RPC: its message kind on the peer transport, and the codecs of its request and reply.
+ */
 public record RaftMessage<Q, R>(MessageKind kind, WireCodec<Q> request, WireCodec<R> reply) {}

@@ -39,9 +39,13 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** All messages between the servers of Raft, each with its number, its bounds and its form. */
+/**
+ * The RPCs between Atomix servers, each with its wire code, size limits and codecs. {@code POLL} is Atomix's name for PreVote.
+ */
 public final class RaftMessages {
-    /** Of what carries neither entries nor a snapshot. */
+    /**
+ * The size limit of messages that carry neither entries nor snapshot data.
+ */
     private static final int SMALL = 16 * 1024;
 
     public static final RaftMessage<JoinRequest, JoinResponse> JOIN =
@@ -135,9 +139,9 @@ public final class RaftMessages {
     private final RaftMessage<AppendRequest, AppendResponse> append;
 
     /**
-     * @param entries how an entry of the log is written
-     * @param largestBulk bytes of a request with entries or with a part of a snapshot
-     */
+ * @param entries the codec for log entries
+ * @param largestBulk the size limit of a request with entries or a snapshot chunk
+ */
     public RaftMessages(EntryCodec entries, int largestBulk) {
         this.install =
                 new RaftMessage<>(
@@ -242,7 +246,7 @@ public final class RaftMessages {
         int version = in.integer();
         int offset = in.integer();
         if (offset < 0) {
-            throw in.malformed("a part at " + offset);
+            throw in.malformed("negative snapshot chunk offset " + offset);
         }
         boolean complete = in.flag();
         return new InstallRequest(term, leader, index, time, version, offset, in.bytes(), complete);
@@ -279,7 +283,9 @@ public final class RaftMessages {
         Parts.members(out, reply.members());
     }
 
-    /** Makes the reply that a change of the members has. */
+    /**
+ * The constructor shared by the responses to membership changes.
+ */
     private interface Configured<R> {
         R of(
                 RaftResponse.Status status,

@@ -1,7 +1,5 @@
 /**
- * The messages of Raft as bytes: one explicit, numbered form for each, so that nothing that comes
- * from the network reaches the library's own serializer, which would make objects of whatever the
- * bytes name.
+ * Explicit wire formats for Atomix's Raft messages. They keep network input away from Atomix's Kryo serializer, which would instantiate whichever classes the bytes specify.
  */
 @NullMarked
 package dev.portolan.control.atomix.wire;

@@ -38,8 +38,8 @@ class RaftMessagesTest {
     private static final int MUTATIONS = 200;
 
     /**
-     * Lists, their elements and the words of a refusal weigh more than the bytes they stand for.
-     */
+ * The heap bytes allowed per input byte. Lists, their elements and error messages are larger than their encoding.
+ */
     private static final int OBJECTS_PER_BYTE = 24;
 
     private static final int WORDS = 64 * 1024;
@@ -64,7 +64,7 @@ class RaftMessagesTest {
                     for (int length = 0; length < bytes.length; length++) {
                         byte[] beginning = Arrays.copyOf(bytes, length);
                         assertThatThrownBy(() -> sample.codec().decode(beginning))
-                                .as("%s cut to %d bytes", name, length)
+                                .as("%s truncated to %d bytes", name, length)
                                 .isInstanceOf(MalformedException.class)
                                 .hasMessageContaining("no " + name);
                     }
@@ -123,7 +123,7 @@ class RaftMessagesTest {
     void whatTheLogNeverHoldsIsNotSent() {
         assertThatThrownBy(() -> send(new MetadataEntry(1, 1, 1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("not ours");
+                .hasMessageContaining("unsupported log entry");
         assertThatThrownBy(() ->
                         send(
                                 new CommandEntry(
@@ -152,7 +152,9 @@ class RaftMessagesTest {
         return sample.value().toString();
     }
 
-    /** Fails on anything but a value or the one exception. */
+    /**
+ * Asserts that decoding returns a value or throws {@link MalformedException}, and nothing else.
+ */
     private static void readOrRefuse(Sample<?> sample, byte[] bytes) {
         try {
             assertThat(sample.codec().decode(bytes)).isNotNull();

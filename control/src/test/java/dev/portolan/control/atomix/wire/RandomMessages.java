@@ -46,7 +46,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** One message of every kind, as a seed has it. */
+/**
+ * Generates a random request and reply for every Atomix RPC, deterministically for a given seed.
+ */
 final class RandomMessages {
     static final OperationId WRITE = OperationId.command("w");
     static final String SERVICE = "log";
@@ -60,19 +62,25 @@ final class RandomMessages {
         this.random = random;
     }
 
-    /** A value with what writes and reads it. */
+    /**
+ * A message and its codec.
+ */
     record Sample<T>(WireCodec<T> codec, T value) {
         byte[] bytes() {
             return codec.encode(value);
         }
 
-        /** What is written of what is read. */
+        /**
+ * Decodes the bytes and encodes the result again.
+ */
         byte[] thereAndBack(byte[] bytes) {
             return codec.encode(codec.decode(bytes));
         }
     }
 
-    /** By the messages' names. */
+    /**
+ * Returns one sample of each message, keyed by codec name.
+ */
     Map<String, Sample<?>> all() {
         Map<String, Sample<?>> samples = new LinkedHashMap<>();
         add(samples, RaftMessages.JOIN, new JoinRequest(member()), configured(JoinResponse::new));

@@ -1,4 +1,6 @@
-/** The forms of Raft's messages: there and back, cut off, and at random. */
+/**
+ * Round-trip, truncation and fuzz tests for the wire formats of Atomix messages.
+ */
 @NullMarked
 package dev.portolan.control.atomix.wire;
 

@@ -15,9 +15,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers by the first rule that has something to say; without one the query goes on. */
+/**
+ * The {@code acl} plugin. Applies the first matching rule, and allows a query that matches none.
+ */
 final class AclPlugin implements Plugin {
-    /** RFC 8914 §4.16 and §4.18. */
+    /**
+ * Extended DNS Error codes (RFC 8914 §4.16 and §4.18).
+ */
     private static final int BLOCKED = 15;
 
     private static final int FILTERED = 17;
@@ -29,8 +33,9 @@ final class AclPlugin implements Plugin {
     private final RequestCounter dropped;
 
     /**
-     * @param view of its server block, by name
-     */
+ * Creates the plugin.
+ * @param view the view name of the server block, used as a metric label
+ */
     AclPlugin(List<AclRule> rules, MeterRegistry registry, String view) {
         this.rules = List.copyOf(rules);
         this.allowed = counter(registry, view, "allowed");

@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One directive: what is done with queries for some zones. Its policies are tried in order.
- *
- * @param zones that it is about
+ * One {@code acl} directive: an ordered list of policies for queries in the given zones.
  */
 record AclRule(List<DomainName> zones, List<Policy> policies) {
     AclRule {
@@ -18,7 +16,9 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
         policies = List.copyOf(policies);
     }
 
-    /** What becomes of a query. */
+    /**
+ * The action for a matching query. BLOCK answers REFUSED, FILTER answers NOERROR without records, and DROP sends no response.
+ */
     enum Action {
         ALLOW,
         BLOCK,
@@ -27,9 +27,10 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
     }
 
     /**
-     * @param types of records by number; empty for all
-     * @param networks of clients; empty for all
-     */
+ * One line of the directive's block.
+ * @param types the query types to match, or empty for all
+ * @param networks the client networks to match, or empty for all
+ */
     record Policy(Action action, BitSet types, List<Cidr> networks) {
         boolean fits(int type, byte[] client) {
             if (!types.isEmpty() && !types.get(type)) {
@@ -47,7 +48,9 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
         }
     }
 
-    /** The longest of its zones that holds the name. */
+    /**
+ * Returns the rule's most specific zone that contains the name.
+ */
     Optional<DomainName> zoneOf(DomainName name) {
         DomainName longest = null;
         for (DomainName zone : zones) {
@@ -58,7 +61,9 @@ record AclRule(List<DomainName> zones, List<Policy> policies) {
         return Optional.ofNullable(longest);
     }
 
-    /** What the first policy that fits says; empty where none does. */
+    /**
+ * Returns the action of the first matching policy, if any.
+ */
     Optional<Action> decide(int type, byte[] client) {
         for (Policy policy : policies) {
             if (policy.fits(type, client)) {

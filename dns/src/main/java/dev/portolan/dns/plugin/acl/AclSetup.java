@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** {@code acl [ZONES...] { allow|block|filter|drop [type TYPES...] [net NETWORKS...] }}. */
+/**
+ * Parses the Corefile directive {@code acl [ZONES...] { allow|block|filter|drop [type TYPES...] [net NETWORKS...] }}.
+ */
 public final class AclSetup implements PluginSetup {
     private static final String ALL = "*";
 

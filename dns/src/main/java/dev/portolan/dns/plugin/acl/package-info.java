@@ -1,4 +1,6 @@
-/** The plugin {@code acl}: lets queries in or keeps them out by who asks and for what. */
+/**
+ * The {@code acl} plugin, which allows or denies queries by client address and query type.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.acl;
 

@@ -17,7 +17,9 @@ import org.xbill.DNS.Name;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code any}: one HINFO record for queries of type ANY (RFC 8482). */
+/**
+ * Sets up the {@code any} plugin, which answers ANY queries with a single HINFO record (RFC 8482).
+ */
 public final class AnySetup implements PluginSetup {
     @Override
     public String name() {

@@ -1,4 +1,6 @@
-/** The plugin {@code any}: answers questions for everything with next to nothing. */
+/**
+ * The {@code any} plugin, which gives minimal responses to ANY queries (RFC 8482).
+ */
 @NullMarked
 package dev.portolan.dns.plugin.any;
 

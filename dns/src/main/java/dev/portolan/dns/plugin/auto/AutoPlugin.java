@@ -12,15 +12,16 @@ import dev.portolan.dns.wire.ResponseCode;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers from the zones of folders. */
+/**
+ * The {@code auto} plugin. Answers from the zone files found in the configured directories, and refuses a name that a directive covers but no file does.
+ */
 final class AutoPlugin implements Plugin {
     private final List<Served> folders;
 
     /**
-     * One directive's folder.
-     *
-     * @param zones in which it answers, whatever zones the folder has
-     */
+ * The directory of one {@code auto} directive.
+ * @param zones the directive's zones; names outside them are not served, even if the directory has a file for them
+ */
     record Served(List<DomainName> zones, ZoneFolder folder, ZoneReplies replies) {
         boolean wants(DomainName name) {
             for (DomainName zone : zones) {

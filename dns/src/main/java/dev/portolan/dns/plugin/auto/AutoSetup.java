@@ -20,8 +20,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * {@code auto [ZONES...] { directory FOLDER [REGEXP ORIGIN]; reload DURATION; fallthrough
- * [ZONES...] }}, as often as there are folders.
+ * Parses the Corefile directive {@code auto [ZONES...] { directory DIR [REGEXP ORIGIN]; reload DURATION; fallthrough [ZONES...] }}, which appears once per directory.
  */
 public final class AutoSetup implements PluginSetup {
     @Override
@@ -59,7 +58,8 @@ public final class AutoSetup implements PluginSetup {
                     reload = Words.duration(line.args().getFirst());
                 }
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
-                // Aliases are always looked up by this server; CoreDNS still takes the word.
+                // Accepted and ignored, as in CoreDNS: this server always resolves CNAME targets
+                // itself.
                 case "upstream" -> {}
                 default -> throw directive.unknown(line);
             }
@@ -88,7 +88,7 @@ public final class AutoSetup implements PluginSetup {
             Pattern compiled = Pattern.compile(pattern.text());
             if (compiled.matcher("").groupCount() == 0) {
                 throw Words.problem(
-                        pattern, "\"" + pattern.text() + "\" has no group such as db\\.(.*)");
+                        pattern, "\"" + pattern.text() + "\" needs a capturing group, as in db\\.(.*)");
             }
             return new ZoneFileNames(compiled, origin.text());
         } catch (PatternSyntaxException e) {

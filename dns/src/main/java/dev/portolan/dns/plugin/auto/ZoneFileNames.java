@@ -7,17 +7,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which files are those of zones, and of which.
- *
- * @param pattern is looked for in a file's name, and has at least one group
- * @param origin the zone's name, where <code>{1}</code> stands for what the first group has found
+ * The rule by which {@code auto} recognizes zone files and derives each zone's origin from the file name.
+ * @param pattern a regular expression with at least one group, matched anywhere in the file name
+ * @param origin the origin, in which <code>{1}</code> expands to the first group
  */
 record ZoneFileNames(Pattern pattern, String origin) {
     static final ZoneFileNames DEFAULT = new ZoneFileNames(Pattern.compile("db\\.(.*)"), "{1}");
 
     private static final Pattern REFERENCE = Pattern.compile("\\{([0-9]+)}");
 
-    /** The zone of a file; nothing where the name does not fit, or makes no name of a zone. */
+    /**
+ * Returns the origin for a file, or empty if the file name does not match or yields an invalid domain name.
+ */
     Optional<DomainName> zoneOf(String fileName) {
         Matcher found = pattern.matcher(fileName);
         if (!found.find()) {

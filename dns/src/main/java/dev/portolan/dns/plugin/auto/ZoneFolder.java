@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The zones in a folder and the folders in it. One thread looks, many read. */
+/**
+ * The zones loaded from a directory tree. Only one thread may rescan; any thread may read.
+ */
 final class ZoneFolder {
     private static final Logger log = LoggerFactory.getLogger(ZoneFolder.class);
 
@@ -37,7 +39,9 @@ final class ZoneFolder {
         return zones;
     }
 
-    /** Takes up files that are new or changed, and forgets those that are gone. */
+    /**
+ * Loads new and changed zone files, and drops the zones whose files were deleted.
+ */
     void look() {
         Map<DomainName, ZoneOfFile> found = new HashMap<>();
         for (Path file : files()) {
@@ -54,7 +58,7 @@ final class ZoneFolder {
                 known.tryToLoad();
             } else {
                 log.warn(
-                        "event=dns.zone.twice zone={} file={} other={}",
+                        "event=dns.zone.duplicate zone={} file={} other={}",
                         zone.get(),
                         file,
                         other.file());
@@ -68,7 +72,7 @@ final class ZoneFolder {
         try (Stream<Path> paths = Files.walk(folder)) {
             return paths.filter(Files::isRegularFile).sorted().toList();
         } catch (IOException | UncheckedIOException e) {
-            log.warn("event=dns.auto.unreadable folder={} detail={}", folder, e.toString());
+            log.warn("event=dns.auto.unreadable directory={} detail={}", folder, e.toString());
             return zones.values().stream().map(ZoneOfFile::file).toList();
         }
     }

@@ -1,4 +1,6 @@
-/** The plugin {@code auto}: all zones whose files are in a folder. */
+/**
+ * The {@code auto} plugin, which serves every zone file in a directory.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.auto;
 

@@ -18,8 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * When a name ends with the first zone of the client's search path, tries the other zones as well,
- * before the client does. What is found is answered with an alias from the name that was asked.
+ * The {@code autopath} plugin. If a query name ends in the client's first search domain and does not resolve, the plugin tries the remaining domains. It returns the first result behind a CNAME from the original name.
  */
 final class AutopathPlugin implements Plugin {
     private static final int MAX_NAME = 255;
@@ -30,8 +29,9 @@ final class AutopathPlugin implements Plugin {
     private final Map<String, Counter> successes = new ConcurrentHashMap<>();
 
     /**
-     * @param zones whose names are completed
-     */
+ * Creates the plugin.
+ * @param zones the zones in which to complete the search path
+ */
     AutopathPlugin(List<DomainName> zones, SearchPath search, MeterRegistry registry) {
         this.zones = List.copyOf(zones);
         this.search = search;
@@ -73,9 +73,8 @@ final class AutopathPlugin implements Plugin {
     }
 
     /**
-     * Also a name without records of the type: the client would not look further either; and one
-     * that the client must not ask for.
-     */
+ * Returns true if the response is final. This includes NODATA, at which the client would also stop, and REFUSED.
+ */
     private static boolean isFound(Reply reply) {
         return switch (reply.code()) {
             case ResponseCode.NXDOMAIN,

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** {@code autopath [ZONES...] RESOLV-CONF|@kubernetes}. */
+/**
+ * Parses the Corefile directive {@code autopath [ZONES...] RESOLV-CONF|@kubernetes}.
+ */
 public final class AutopathSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(AutopathSetup.class);
     private static final Path OWN = Path.of("/etc/resolv.conf");
@@ -46,9 +48,7 @@ public final class AutopathSetup implements PluginSetup {
             path = ofPods(input.parts().offered(ServedCluster.class));
         } else if (from.startsWith("@")) {
             throw directive.problem(
-                    "only kubernetes knows the search paths of clients, not \""
-                            + from.substring(1)
-                            + "\"");
+                    "plugin \"" + from.substring(1) + "\" provides no search path; use @kubernetes or a resolv.conf file");
         } else {
             path = ofFile(directive, input.path(from));
         }
@@ -65,7 +65,9 @@ public final class AutopathSetup implements PluginSetup {
         }
     }
 
-    /** Pods have the search path of their node behind that of their namespace. */
+    /**
+ * Returns the search path of client pods: the cluster domains for the pod's namespace, then this host's domains.
+ */
     private static SearchPath ofPods(Supplier<Optional<ServedCluster>> cluster) {
         List<DomainName> node = ofNode();
         return request -> ofPod(cluster.get(), request, node);

@@ -11,19 +11,20 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The zones that a client's resolver tries for short names, in its order; empty where that is not
- * known.
+ * A source of the search domains that a client's resolver appends to short names.
  */
 @FunctionalInterface
 interface SearchPath {
+/**
+ * Returns the client's search domains in order, or an empty list if they are unknown.
+ */
     List<DomainName> of(Request request);
 
     /**
-     * What a {@code resolv.conf} says: the last {@code search} or {@code domain} counts.
-     *
-     * @throws IOException when the file cannot be read
-     * @throws IllegalArgumentException when it names something that is no domain name
-     */
+ * Reads the search domains from a {@code resolv.conf} file. The last {@code search} or {@code domain} line wins.
+ * @throws IOException if the file cannot be read
+ * @throws IllegalArgumentException if an entry is not a valid domain name
+ */
     static List<DomainName> read(Path file) throws IOException {
         List<DomainName> search = List.of();
         for (String line : Files.readAllLines(file)) {
@@ -35,7 +36,9 @@ interface SearchPath {
         return search;
     }
 
-    /** The same, and at last the name as it is. */
+    /**
+ * Appends the root domain, so that the last attempt uses the name without a suffix.
+ */
     static List<DomainName> andNone(List<DomainName> path) {
         List<DomainName> all = new ArrayList<>(path);
         all.add(DomainName.ROOT);

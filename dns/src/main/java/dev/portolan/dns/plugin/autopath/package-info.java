@@ -1,4 +1,6 @@
-/** The plugin {@code autopath}: follows a client's search path in its place. */
+/**
+ * The {@code autopath} plugin, which walks a client's search path on the server to save round trips.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.autopath;
 

@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code bind ADDRESS|INTERFACE... { except ADDRESS|INTERFACE... }}. */
+/**
+ * Parses the Corefile directive {@code bind ADDRESS|INTERFACE... { except ADDRESS|INTERFACE... }}, which sets a server block's listen addresses.
+ */
 public final class BindSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(BindSetup.class);
 
@@ -82,7 +84,9 @@ public final class BindSetup implements PluginSetup {
                                                         + word.text()))));
     }
 
-    /** An address that is only valid on its link needs the interface's name. */
+    /**
+ * Formats an address. A link-local IPv6 address gets the interface name as its scope.
+ */
     private static String text(InetAddress address, NetworkInterface device) {
         String text = IpLiteral.text(address.getAddress());
         return address.isLinkLocalAddress() && address.getAddress().length == 16

@@ -1,4 +1,6 @@
-/** The plugin {@code bind}: chooses the addresses that a block is served on. */
+/**
+ * The {@code bind} plugin, which selects the addresses that a server block listens on.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.bind;
 

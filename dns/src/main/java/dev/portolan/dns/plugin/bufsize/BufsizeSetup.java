@@ -8,9 +8,13 @@ import dev.portolan.dns.plugin.Words;
 
 import java.util.Optional;
 
-/** {@code bufsize [BYTES]}: clients are taken to accept no more than this over UDP. */
+/**
+ * Parses the Corefile directive {@code bufsize [BYTES]}, which caps the EDNS UDP payload size that clients advertise.
+ */
 public final class BufsizeSetup implements PluginSetup {
-    /** What passes everywhere without being cut up on the way (DNS flag day 2020). */
+    /**
+ * The size that DNS Flag Day 2020 recommends to avoid IP fragmentation.
+ */
     private static final int DEFAULT = 1232;
 
     private static final int LEAST = 512;

@@ -1,4 +1,6 @@
-/** The plugin {@code bufsize}: limits the length of replies over UDP. */
+/**
+ * The {@code bufsize} plugin, which limits the size of UDP responses.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.bufsize;
 

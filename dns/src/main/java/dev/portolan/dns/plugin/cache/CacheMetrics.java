@@ -7,7 +7,9 @@ import io.micrometer.core.instrument.Tags;
 
 import java.util.List;
 
-/** What happened in the cache, for one listener. */
+/**
+ * The {@code coredns_cache_*} metrics of one listener.
+ */
 record CacheMetrics(
         Counter requests,
         Counter successHits,
@@ -19,9 +21,10 @@ record CacheMetrics(
         Counter denialEvictions) {
 
     /**
-     * @param zones that are kept
-     * @param view of the server block, by name
-     */
+ * Registers the counters and size gauges.
+ * @param zones the cached zones
+ * @param view the view name of the server block
+ */
     static CacheMetrics register(
             MeterRegistry registry,
             String server,
@@ -52,7 +55,9 @@ record CacheMetrics(
         (replyClass == ReplyClass.POSITIVE ? successEvictions : denialEvictions).increment();
     }
 
-    /** In place of the one of a cache that an earlier Corefile had. */
+    /**
+ * Registers the gauge, replacing one that still refers to the cache from before a Corefile reload.
+ */
     private static void gauge(MeterRegistry registry, ReplyCache cache, Tags tags) {
         Gauge before = registry.find("coredns_cache_entries").tags(tags).gauge();
         if (before != null) {

@@ -29,19 +29,20 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Keeps replies of the rest of the chain for as long as their records allow (RFC 2308 for negative
- * ones), asks again for popular ones before they expire, and gives expired ones when there is
- * nothing better (RFC 8767). Replies that were made for one client are never kept: another client's
- * would be different.
+ * The {@code cache} plugin. Caches responses for their TTL, including negative ones (RFC 2308). Optionally prefetches popular entries and serves stale ones (RFC 8767). Client-specific responses are never cached.
  */
 final class CachePlugin implements Plugin, RepeatCounter {
-    /** How many replies are renewed at once behind the back of clients. */
+    /**
+ * The limit on concurrent background refreshes. Further refreshes are skipped.
+ */
     static final int MAX_REFRESHES = 1024;
 
     private static final Logger log = LoggerFactory.getLogger(CachePlugin.class);
     private static final int STANDARD = 0;
 
-    /** One question, and whom to ask when the answer is not there. */
+    /**
+ * The context needed to fetch a response from the next plugin and cache it.
+ */
     private record Lookup(Request request, ReplyCache.Key key, Handler next, CacheMetrics count) {
         Lookup inBackground() {
             return new Lookup(request.inBackground(), key, next, count);
@@ -58,8 +59,9 @@ final class CachePlugin implements Plugin, RepeatCounter {
     private final Semaphore refreshes = new Semaphore(MAX_REFRESHES);
 
     /**
-     * @param view of its server block, by name
-     */
+ * Creates the plugin with an empty cache.
+ * @param view the view name of the server block, used as a metric label
+ */
     CachePlugin(CacheSettings settings, InstantSource clock, MeterRegistry registry, String view) {
         this.settings = settings;
         this.clock = clock;
@@ -73,7 +75,9 @@ final class CachePlugin implements Plugin, RepeatCounter {
         return "cache";
     }
 
-    /** Replies for one client are not kept here, and handed on as they are. */
+    /**
+ * Returns a constant, because client-specific responses pass through this plugin uncached.
+ */
     @Override
     public long clientVersion() {
         return 0;
@@ -93,7 +97,9 @@ final class CachePlugin implements Plugin, RepeatCounter {
         return settings.stale().verifyTimeout().isPositive();
     }
 
-    /** Whether there is an answer that needs no renewing yet. */
+    /**
+ * Returns true if the cache holds an unexpired response to the query.
+ */
     @Override
     public boolean answersAtOnce(Request request) {
         Query query = request.query();
@@ -150,10 +156,9 @@ final class CachePlugin implements Plugin, RepeatCounter {
     }
 
     /**
-     * Asks for the AD bit always, so that the reply can be given to clients that want it.
-     *
-     * @param refresh whether there is a reply that this one may replace
-     */
+ * Queries the next plugin and caches the response. Always sets the AD flag, so that the entry can also serve clients that request it.
+ * @param refresh whether the response may replace an existing entry
+ */
     private ReplyStore.Outcome fetch(Lookup lookup, boolean refresh) {
         Request request = lookup.request();
         Query query = request.query();
@@ -182,7 +187,9 @@ final class CachePlugin implements Plugin, RepeatCounter {
         return kept.give(query.name(), ttl, mayBeAuthentic(query), true);
     }
 
-    /** What the rest of the chain says now, unless somebody else is asking or has just failed. */
+    /**
+ * Refreshes an expired entry for {@code serve_stale verify}. Returns empty if the refresh fails or times out, or is skipped because another is in flight or has just failed.
+ */
     private Optional<Reply> verified(Lookup lookup, KeptReply kept) {
         CacheSettings.Stale stale = settings.stale();
         boolean alone = stale.verifyTimeout().isPositive() || stale.recheck().isPositive();
@@ -197,7 +204,9 @@ final class CachePlugin implements Plugin, RepeatCounter {
         return await(result, stale.verifyTimeout());
     }
 
-    /** Asks the rest of the chain; empty where the reply that is kept is still the better one. */
+    /**
+ * Fetches a replacement for an entry. Returns empty if the stale entry is preferable to the new response.
+ */
     private Optional<Reply> refresh(Lookup lookup, KeptReply kept) {
         boolean expired = kept.left(clock.millis()) <= 0;
         boolean renewed = false;
@@ -212,10 +221,9 @@ final class CachePlugin implements Plugin, RepeatCounter {
     }
 
     /**
-     * The same on a thread of its own, if there are not too many.
-     *
-     * @param whenDone is told what {@link #refresh} returns
-     */
+ * Runs {@link #refresh} on a virtual thread, unless too many refreshes are in flight.
+ * @param whenDone receives the result, or empty if the refresh was skipped or failed
+ */
     private void refreshLater(Lookup lookup, KeptReply kept, Consumer<Optional<Reply>> whenDone) {
         if (!refreshes.tryAcquire()) {
             kept.endRefresh(Long.MIN_VALUE);
@@ -255,7 +263,9 @@ final class CachePlugin implements Plugin, RepeatCounter {
                 : reply.with(Flags.AUTHENTIC_DATA, false);
     }
 
-    /** Clients that know of DNSSEC are told that data were validated (RFC 6840 §5.7). */
+    /**
+ * Returns true if the query sets DO or AD, so that the response may carry the AD flag (RFC 6840 §5.7).
+ */
     private static boolean mayBeAuthentic(Query query) {
         return query.dnssecOk() || (query.flags() & Flags.AUTHENTIC_DATA) != 0;
     }

@@ -6,13 +6,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What the directive says.
- *
- * @param zones whose names are kept
- * @param success for answers with records
- * @param denial for answers that there is nothing
- * @param servfail how long SERVFAIL is kept; zero for not at all
- * @param keepTtl whether answers from the cache keep the TTL that they came with
+ * The options of the {@code cache} directive.
+ * @param zones the zones to cache
+ * @param success the limits for positive responses
+ * @param denial the limits for negative responses
+ * @param servfail the time to cache SERVFAIL, or zero to disable
+ * @param keepTtl whether cached responses show their original TTL instead of the remaining TTL
  */
 record CacheSettings(
         List<DomainName> zones,
@@ -27,13 +26,10 @@ record CacheSettings(
     }
 
     /**
-     * How one kind of answer is kept.
-     *
-     * @param capacity how many
-     * @param maxTtl the longest that one is kept, in seconds
-     * @param minTtl the shortest, in seconds
-     * @param disabledZones in which none is kept
-     */
+ * The size and TTL limits of the positive or the negative cache.
+ * @param capacity the maximum number of entries
+ * @param disabledZones the zones excluded from this cache
+ */
     record Kind(int capacity, long maxTtl, long minTtl, List<DomainName> disabledZones) {
         Kind {
             disabledZones = List.copyOf(disabledZones);
@@ -47,7 +43,9 @@ record CacheSettings(
             return new Kind(capacity, maxTtl, minTtl, zones);
         }
 
-        /** The TTL that a reply is kept for when {@code ttl} is the least among its records. */
+        /**
+ * Clamps a response's TTL to the configured range. The maximum wins if it is below the minimum.
+ */
         long bounded(long ttl) {
             return Math.min(maxTtl, Math.max(minTtl, ttl));
         }
@@ -63,27 +61,24 @@ record CacheSettings(
     }
 
     /**
-     * Which answers are asked for again before they expire.
-     *
-     * @param hits how often one must have been wanted; 0 for never
-     * @param gap after which the count begins anew
-     * @param percentage of its TTL that is left when it is asked for
-     */
+ * The conditions for refreshing an entry before it expires.
+ * @param hits the number of hits that makes an entry popular, or 0 to disable prefetching
+ * @param gap the idle time that resets the hit count
+ * @param percentage the remaining share of the TTL at which to prefetch
+ */
     record Prefetch(int hits, Duration gap, int percentage) {
         static final Prefetch NEVER = new Prefetch(0, Duration.ofMinutes(1), 10);
     }
 
     /**
-     * How answers are used after they have expired (RFC 8767).
-     *
-     * @param upTo for how long; zero for not at all
-     * @param verify whether the rest of the chain is asked first
-     * @param verifyTimeout how long that may take before the old answer is given; zero for as long
-     *     as it takes
-     * @param ttl that they are given with, in seconds
-     * @param recheck how long nobody is asked again after that has failed
-     * @param preferPositive whether an old answer with records goes before a newer one without
-     */
+ * The options for serving expired entries (RFC 8767).
+ * @param upTo the time after expiry during which an entry is usable, or zero to disable
+ * @param verify whether to attempt a refresh before serving a stale entry
+ * @param verifyTimeout the time to wait for that refresh, or zero for no limit
+ * @param ttl the TTL of stale responses
+ * @param recheck the backoff after a failed refresh
+ * @param preferPositive whether an older positive response wins over a newer negative one
+ */
     record Stale(
             Duration upTo,
             boolean verify,

@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code cache [TTL] [ZONES...] { success CAPACITY [TTL] [MINTTL]; denial …; prefetch AMOUNT
- * [[DURATION] [PERCENTAGE%]]; serve_stale …; serve_stale_policy prefer_positive; servfail DURATION;
- * disable success|denial [ZONES...]; keepttl }}.
+ * Parses the Corefile directive {@code cache [TTL] [ZONES...] { success CAPACITY [TTL] [MINTTL]; denial …; prefetch AMOUNT [[DURATION] [PERCENTAGE%]]; serve_stale …; serve_stale_policy prefer_positive; servfail DURATION; disable success|denial [ZONES...]; keepttl }}.
  */
 public final class CacheSetup implements PluginSetup {
     private static final int SHARDS = 256;
@@ -55,7 +53,9 @@ public final class CacheSetup implements PluginSetup {
         return Optional.of(plugin);
     }
 
-    /** What the block says, while it is read. */
+    /**
+ * Collects the options in the directive's block, line by line.
+ */
     private static final class Options {
         private CacheSettings.Kind success =
                 new CacheSettings.Kind(DEFAULT_CAPACITY, MAX_TTL, MIN_TTL, List.of());
@@ -103,7 +103,7 @@ public final class CacheSetup implements PluginSetup {
             switch (line.args().getFirst().text()) {
                 case "success" -> success = success.disabledIn(zones);
                 case "denial" -> denial = denial.disabledIn(zones);
-                default -> throw line.problem("disable needs success or denial");
+                default -> throw line.problem("the first argument of disable must be success or denial");
             }
         }
 
@@ -141,7 +141,9 @@ public final class CacheSetup implements PluginSetup {
         return new CacheSettings.Kind(capacity, max, min, before.disabledZones());
     }
 
-    /** {@code prefetch AMOUNT [[DURATION] [PERCENTAGE%]]}. */
+    /**
+ * Parses {@code prefetch AMOUNT [[DURATION] [PERCENTAGE%]]}.
+ */
     private static CacheSettings.Prefetch prefetch(Directive line) {
         List<Token> args = line.args();
         if (args.isEmpty() || args.size() > 3) {

@@ -13,10 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A reply in the cache, with what is known of its use. Safe for use by many threads.
- *
- * <p>What was last made of it is remembered: within one second all who ask alike are given the same
- * reply, and nothing is copied.
+ * A cached response with its hit count and refresh state. Thread-safe.
+ * 
+ * <p>The entry remembers the last response it rendered, so identical queries within one second share that object and no records are copied.
  */
 final class KeptReply {
     private static final EdnsOption STALE = EdnsOption.extendedError(3, "");
@@ -34,16 +33,19 @@ final class KeptReply {
     private int hits;
     private long lastHit;
 
-    /** A reply as it was given. */
+    /**
+ * The arguments and result of the last call to {@link #give}.
+ */
     private record Given(
             DomainName name, long ttl, boolean authentic, boolean stale, Reply reply) {}
 
     /**
-     * @param answering whether it has what was asked for
-     * @param storedAt in epoch milliseconds
-     * @param ttl for how many seconds from then; all of its records have it
-     * @param lastGood an older one that has what was asked for, where this has not
-     */
+ * Creates an entry.
+ * @param answering whether the response contains a record of the queried type
+ * @param storedAt the time of caching, in epoch milliseconds
+ * @param ttl the lifetime of the entry, which is also the TTL of all its records
+ * @param lastGood an older entry that answers the query, if this one does not
+ */
     KeptReply(
             Reply reply,
             ReplyClass replyClass,
@@ -71,7 +73,9 @@ final class KeptReply {
         this.lastHit = storedAt;
     }
 
-    /** Estimates the heap that its records take, in bytes. */
+    /**
+ * Estimates the heap retained by the entry's records.
+ */
     long retainedBytes() {
         return reply.all().stream().mapToLong(ResourceRecord::retainedBytes).sum()
                 + lastGood.map(KeptReply::retainedBytes).orElse(0L);
@@ -81,27 +85,33 @@ final class KeptReply {
         return replyClass;
     }
 
-    /** How many seconds it was to be kept for. */
+    /**
+ * Returns the TTL with which the entry was stored.
+ */
     long ttl() {
         return ttl;
     }
 
-    /** How many seconds of that are left; negative when it has expired. */
+    /**
+ * Returns the remaining TTL, which is zero or negative after expiry.
+ */
     long left(long now) {
         return ttl - Math.floorDiv(now - storedAt, 1000L);
     }
 
-    /** This, or an older one that it stands before, if one has what was asked for. */
+    /**
+ * Returns this entry if it answers the query, otherwise the older entry that did, if any.
+ */
     Optional<KeptReply> answering() {
         return answering ? Optional.of(this) : lastGood;
     }
 
     /**
-     * The reply for a question.
-     *
-     * @param name as it was asked for: records of that name show it in the same case
-     * @param authentic whether the client may see that the data were validated
-     */
+ * Builds the response for a cache hit.
+ * @param name the query name; records with this owner take on its letter case
+ * @param authentic whether the client may see the AD flag
+ * @param stale whether to add an Extended DNS Error that marks the response as stale
+ */
     Reply give(DomainName name, long showTtl, boolean authentic, boolean stale) {
         Given last = given;
         if (last.ttl == showTtl
@@ -125,6 +135,9 @@ final class KeptReply {
         return made;
     }
 
+/**
+ * Returns the records with the given TTL, and with the query name's letter case where it is the owner.
+ */
     static List<ResourceRecord> shown(List<ResourceRecord> records, DomainName name, long ttl) {
         if (records.isEmpty()) {
             return records;
@@ -138,14 +151,18 @@ final class KeptReply {
         return shown;
     }
 
-    /** Counts a use; how many there were without a gap of {@code gap} milliseconds. */
+    /**
+ * Counts a hit and returns the hit count. The count restarts after an idle period longer than {@code maxGapMillis}.
+ */
     synchronized int used(long now, long gap) {
         hits = now - lastHit > gap ? 1 : hits + 1;
         lastHit = now;
         return hits;
     }
 
-    /** Takes over how often the one before it was used. */
+    /**
+ * Copies the hit count from the entry that this one replaces.
+ */
     void inherit(KeptReply before) {
         int count;
         synchronized (before) {
@@ -156,14 +173,17 @@ final class KeptReply {
         }
     }
 
-    /** Whether the caller is to renew it: nobody else does, and it has not just failed. */
+    /**
+ * Claims the right to refresh the entry. Returns false if a refresh is in flight or in backoff.
+ */
     boolean beginRefresh(long now) {
         return now >= retryAt && refreshing.compareAndSet(false, true);
     }
 
     /**
-     * @param notBefore when the next may begin, in epoch milliseconds
-     */
+ * Marks the refresh as finished.
+ * @param notBefore the earliest time for the next refresh, in epoch milliseconds
+ */
     void endRefresh(long notBefore) {
         retryAt = notBefore;
         refreshing.set(false);

@@ -9,8 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A bounded map of replies; the one that was not used for longest makes room. Safe for use by many
- * threads.
+ * A sharded LRU map of responses, bounded by entry count and by memory. Thread-safe.
  */
 final class ReplyCache {
     private static final int SHARDS = 256;
@@ -21,8 +20,9 @@ final class ReplyCache {
     private final Shard[] shards = new Shard[SHARDS];
 
     /**
-     * @param capacity of the whole
-     */
+ * Creates an empty cache.
+ * @param capacity the maximum number of entries over all shards
+ */
     ReplyCache(int capacity) {
         for (int i = 0; i < SHARDS; i++) {
             shards[i] = new Shard(Math.max(1, capacity / SHARDS));
@@ -30,9 +30,8 @@ final class ReplyCache {
     }
 
     /**
-     * What makes two queries the same. The client's subnet is no part of it: what was made for one
-     * is for that client only, and not kept.
-     */
+ * The query fields that determine a response. The client subnet is not included, because subnet-specific responses are never cached.
+ */
     record Key(
             DomainName name,
             int type,
@@ -59,7 +58,9 @@ final class ReplyCache {
         return shard(key).get(key);
     }
 
-    /** True where another entry had to make room. */
+    /**
+ * Stores an entry unless it exceeds its shard's memory budget. Returns true if another entry was evicted.
+ */
     boolean put(Key key, KeptReply reply) {
         return shard(key).put(key, reply);
     }
@@ -81,7 +82,9 @@ final class ReplyCache {
         return shards[(hash ^ hash >>> 16) & SHARDS - 1];
     }
 
-    /** Holds what it returns, so that a look-up makes no object. */
+    /**
+ * One independently locked part of the cache. Stores {@code Optional} values so that a lookup allocates nothing.
+ */
     private static final class Shard {
         private final ReentrantLock lock = new ReentrantLock();
         private final Map<Key, Optional<KeptReply>> entries = new LinkedHashMap<>(16, 0.75f, true);

@@ -11,25 +11,36 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** What a reply is to the cache. */
+/**
+ * The classification of a response that determines whether and for how long it is cached.
+ */
 enum ReplyClass {
-    /** It says what there is. */
+    /**
+ * An answer or a referral.
+ */
     POSITIVE,
-    /** It says that there is nothing, and for how long (RFC 2308). */
+    /**
+ * NXDOMAIN or NODATA, with an SOA record that gives the negative TTL (RFC 2308).
+ */
     NEGATIVE,
     /** SERVFAIL or NOTIMP. */
     FAILURE,
-    /** It must not be kept. */
+    /**
+ * A response that must not be cached, such as a truncated or client-specific one.
+ */
     PASSING;
 
-    /** For a reply without any record that says how long it holds, in seconds. */
+    /**
+ * The TTL for referrals and for responses without records.
+ */
     private static final long UNKNOWN_TTL = 5;
 
     private static final int RRSIG_EXPIRATION = 8;
 
     /**
-     * @param now in epoch seconds, for signatures that have expired
-     */
+ * Classifies a response.
+ * @param now the time in epoch seconds, used to detect expired signatures
+ */
     static ReplyClass of(Query query, Reply reply, long now) {
         if (reply.clientOnly()
                 || reply.truncated()
@@ -55,7 +66,9 @@ enum ReplyClass {
         };
     }
 
-    /** How long a reply holds by itself, in seconds. */
+    /**
+ * Returns the lifetime that the response's records allow, before the configured limits apply.
+ */
     long ttl(Reply reply) {
         long least = Long.MAX_VALUE;
         for (List<ResourceRecord> section :
@@ -72,9 +85,8 @@ enum ReplyClass {
     }
 
     /**
-     * Whether there is a record of the type that was asked for, where the aliases lead to. Two
-     * aliases of one name that disagree lead nowhere.
-     */
+ * Returns true if the answer section has a record of the queried type at the end of the CNAME chain. Returns false if the chain loops or a name has conflicting CNAMEs.
+ */
     static boolean answers(Query query, Reply reply) {
         List<ResourceRecord> records = reply.answers();
         if (reply.code() != ResponseCode.NOERROR) {
@@ -124,7 +136,7 @@ enum ReplyClass {
     private static boolean hasExpiredSignature(Reply reply, long now) {
         for (ResourceRecord record : reply.all()) {
             if (record.type() == RecordType.RRSIG) {
-                // Compared as serial numbers (RFC 4034 §3.1.5).
+                // Timestamps use serial number arithmetic (RFC 4034 §3.1.5).
                 int expiration = ByteBuffer.wrap(record.dataCopy()).getInt(RRSIG_EXPIRATION);
                 if (expiration - (int) now < 0) {
                     return true;

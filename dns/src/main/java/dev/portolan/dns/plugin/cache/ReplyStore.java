@@ -7,9 +7,9 @@ import dev.portolan.dns.wire.ResponseCode;
 import java.util.Optional;
 
 /**
- * Decides what is kept and what of it may be used. Replies with records and those without are kept
- * apart, so that questions for what does not exist do not drive out the others. Of the two the
- * newer counts; a SERVFAIL never counts more than an answer.
+ * The positive and negative caches of the {@code cache} plugin, with the rules for storing and choosing entries.
+ * 
+ * <p>The caches are separate so that queries for nonexistent names cannot evict positive responses. By default the newer response to a query wins, but SERVFAIL never replaces an answer.
  */
 final class ReplyStore {
     private final CacheSettings settings;
@@ -31,10 +31,9 @@ final class ReplyStore {
     }
 
     /**
-     * A reply that may be given, perhaps one that has expired.
-     *
-     * @param now in epoch milliseconds
-     */
+ * Returns the best usable entry, which may be stale.
+ * @param now the time in epoch milliseconds
+ */
     Optional<KeptReply> find(ReplyCache.Key key, long now) {
         boolean preferPositive = settings.stale().preferPositive();
         Optional<KeptReply> positive = success.get(key);
@@ -62,19 +61,17 @@ final class ReplyStore {
     }
 
     /**
-     * What became of a new reply.
-     *
-     * @param reply with all its TTLs as long as it may be kept
-     * @param answering whether it has what was asked for
-     */
+ * The result of offering a response to the cache.
+ * @param reply the response; if it is cacheable, all its TTLs are set to the cache lifetime
+ * @param answering whether the response contains a record of the queried type
+ */
     record Outcome(Reply reply, ReplyClass replyClass, boolean answering, boolean evicted) {}
 
     /**
-     * Keeps a new reply if it may be kept.
-     *
-     * @param now in epoch milliseconds
-     * @param refresh whether there is one that it could replace: a SERVFAIL does not
-     */
+ * Stores a response if it is cacheable.
+ * @param now the time in epoch milliseconds
+ * @param refresh whether the response refreshes an existing entry, in which case a failure is not stored
+ */
     Outcome keep(ReplyCache.Key key, Query query, Reply reply, long now, boolean refresh) {
         ReplyClass replyClass = ReplyClass.of(query, reply, now / 1000);
         boolean answering = ReplyClass.answers(query, reply);
@@ -118,7 +115,9 @@ final class ReplyStore {
         }
     }
 
-    /** Whether a reply is worth more than {@code old}, which has expired (RFC 8767 §4). */
+    /**
+ * Returns true if the new response should be served instead of the stale entry (RFC 8767 §4).
+ */
     boolean replaces(KeptReply old, Outcome fresh) {
         int code = fresh.reply().code();
         boolean says =

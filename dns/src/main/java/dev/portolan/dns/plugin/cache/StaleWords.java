@@ -11,15 +11,16 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Reads {@code serve_stale [DURATION [immediate [TTL [RECHECK]] | verify [TIMEOUT [TTL
- * [RECHECK]]]]]}.
+ * Parses the cache option {@code serve_stale [DURATION [immediate [TTL [RECHECK]] | verify [TIMEOUT [TTL [RECHECK]]]]]}.
  */
 final class StaleWords {
     private static final Duration UP_TO = Duration.ofHours(1);
     private static final Duration MAX_RECHECK = Duration.ofMinutes(5);
     private static final long MAX_TTL = 0xffff_ffffL;
 
-    /** What RFC 8767 §4 recommends, in seconds; CoreDNS has 0. */
+    /**
+ * The default TTL of stale responses under {@code strict}, as RFC 8767 §4 recommends. CoreDNS uses 0.
+ */
     private static final long STRICT_TTL = 30;
 
     private StaleWords() {}

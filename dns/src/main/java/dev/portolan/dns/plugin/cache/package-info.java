@@ -1,4 +1,6 @@
-/** The plugin {@code cache}: keeps what the rest of the chain has answered. */
+/**
+ * The {@code cache} plugin, which caches the responses of later plugins in the chain.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.cache;
 

@@ -12,7 +12,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Answers SERVFAIL when the rest of the chain has not answered in time, and interrupts it. */
+/**
+ * The {@code cancel} plugin. If the rest of the chain exceeds the timeout, interrupts it and answers SERVFAIL.
+ */
 final class CancelPlugin implements Plugin {
     private final Duration limit;
 
@@ -27,7 +29,8 @@ final class CancelPlugin implements Plugin {
 
     @Override
     public Reply serve(Request request, Handler next) {
-        // Only chains that never wait are served on a listener's own thread.
+        // A platform thread is a listener thread. It runs only chains that never block, which need
+        // no timeout.
         return Thread.currentThread().isVirtual() ? inTime(request, next) : next.handle(request);
     }
 

@@ -9,7 +9,9 @@ import dev.portolan.dns.plugin.Words;
 import java.time.Duration;
 import java.util.Optional;
 
-/** {@code cancel [TIMEOUT]}. */
+/**
+ * Parses the Corefile directive {@code cancel [TIMEOUT]}.
+ */
 public final class CancelSetup implements PluginSetup {
     private static final Duration DEFAULT = Duration.ofMillis(5001);
 

@@ -1,4 +1,6 @@
-/** The plugin {@code cancel}: gives up queries that take too long. */
+/**
+ * The {@code cancel} plugin, which sets a timeout on each query.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.cancel;
 

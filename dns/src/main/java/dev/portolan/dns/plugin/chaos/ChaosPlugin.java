@@ -16,7 +16,9 @@ import org.xbill.DNS.TXTRecord;
 import java.util.List;
 import java.util.Map;
 
-/** Answers TXT queries of the class CHAOS for the names that BIND has made known (RFC 4892). */
+/**
+ * The {@code chaos} plugin. Answers CH TXT queries for {@code version.bind}, {@code id.server} and related names (RFC 4892).
+ */
 final class ChaosPlugin implements Plugin {
     private static final int LONGEST = 255;
 

@@ -9,7 +9,9 @@ import dev.portolan.dns.plugin.SetupInput;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code chaos [VERSION [AUTHORS...]]}. */
+/**
+ * Parses the Corefile directive {@code chaos [VERSION [AUTHORS...]]}.
+ */
 public final class ChaosSetup implements PluginSetup {
     private static final String VERSION = "Portolan";
     private static final List<String> AUTHORS = List.of("The Portolan authors");

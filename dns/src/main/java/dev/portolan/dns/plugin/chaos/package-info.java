@@ -1,4 +1,6 @@
-/** The plugin {@code chaos}: tells clients about the server. */
+/**
+ * The {@code chaos} plugin, which reports the server's version and host name in the CHAOS class.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.chaos;
 

@@ -11,7 +11,9 @@ import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
 
-/** {@code debug}: the name server logs from the level debug on, as long as a Corefile has it. */
+/**
+ * Sets up the {@code debug} directive, which keeps the DNS server's log level at DEBUG while its Corefile is active.
+ */
 public final class DebugSetup implements PluginSetup {
     private static final String NAME_SERVER = "dev.portolan.dns";
 

@@ -1,4 +1,6 @@
-/** The plugin {@code debug}: makes the name server tell more. */
+/**
+ * The {@code debug} plugin, which enables debug logging for the DNS server.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.debug;
 

@@ -14,20 +14,23 @@ import dev.portolan.dns.wire.ResourceRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Answers AAAA from A records where there are no others (RFC 6147). */
+/**
+ * The {@code dns64} plugin. Synthesizes AAAA records from the A records of names that have no IPv6 address (RFC 6147).
+ */
 final class Dns64Plugin implements Plugin {
-    /** Where the negative answer names none (RFC 6147 §5.1.7). */
+    /**
+ * The TTL limit if the AAAA response has no SOA record (RFC 6147 §5.1.7).
+ */
     private static final long TTL_WITHOUT_SOA = 600;
 
     private final Settings settings;
     private final RequestCounter translated;
 
     /**
-     * What the directive says.
-     *
-     * @param translateAll also where there are AAAA records
-     * @param ipv4 also for clients that ask over IPv4
-     */
+ * The options of the {@code dns64} directive.
+ * @param translateAll whether to synthesize even if AAAA records exist
+ * @param ipv4 whether to synthesize for queries that arrive over IPv4
+ */
     record Settings(Prefix prefix, boolean translateAll, boolean ipv4) {}
 
     Dns64Plugin(Settings settings, RequestCounter translated) {
@@ -56,7 +59,9 @@ final class Dns64Plugin implements Plugin {
                 && (settings.ipv4() || request.client().getAddress().getAddress().length == 16);
     }
 
-    /** A name that does not exist has no A records either (RFC 6147 §5.1.2). */
+    /**
+ * Returns true if the AAAA response should be replaced. NXDOMAIN never is, because the name has no A records either (RFC 6147 §5.1.2).
+ */
     boolean lacksAddresses(Query query, Reply reply) {
         return ReplyKind.of(query, reply) != ReplyKind.NAME_ERROR
                 && (settings.translateAll()

@@ -10,7 +10,9 @@ import dev.portolan.dns.plugin.Words;
 
 import java.util.Optional;
 
-/** {@code dns64 [PREFIX] { prefix PREFIX; translate_all; allow_ipv4 }}. */
+/**
+ * Parses the Corefile directive {@code dns64 [PREFIX] { prefix PREFIX; translate_all; allow_ipv4 }}.
+ */
 public final class Dns64Setup implements PluginSetup {
     @Override
     public String name() {
@@ -46,7 +48,7 @@ public final class Dns64Setup implements PluginSetup {
                                 input.services().registry(),
                                 input.parts().viewName(),
                                 "coredns_dns64_requests_translated",
-                                "Queries that were answered with made-up IPv6 addresses.")));
+                                "Queries answered with synthesized AAAA records.")));
     }
 
     private static Prefix prefix(Token word) {

@@ -4,12 +4,18 @@ import dev.portolan.dns.plugin.IpLiteral;
 
 import java.util.Arrays;
 
-/** The IPv6 network that stands for all of IPv4 (RFC 6052 §2.2). Immutable. */
+/**
+ * An IPv6 prefix in which NAT64 embeds IPv4 addresses (RFC 6052 §2.2). Immutable.
+ */
 final class Prefix {
-    /** The one that is the same everywhere. */
+    /**
+ * The Well-Known Prefix of RFC 6052.
+ */
     static final Prefix WELL_KNOWN = parse("64:ff9b::/96");
 
-    /** This byte is always zero. */
+    /**
+ * The index of the "u" octet (bits 64 to 71), which must be zero.
+ */
     private static final int RESERVED = 8;
 
     private final byte[] network;
@@ -19,13 +25,14 @@ final class Prefix {
     }
 
     /**
-     * @throws IllegalArgumentException when it is no IPv6 network of 32 to 96 whole bytes
-     */
+ * Parses a prefix in CIDR notation.
+ * @throws IllegalArgumentException unless it is an IPv6 prefix whose length is a multiple of 8 from 32 to 96
+ */
     static Prefix parse(String text) {
         String[] parts = text.split("/", -1);
         byte[] address = IpLiteral.parse(parts[0]).orElse(new byte[0]);
         if (parts.length != 2 || address.length != 16 || !parts[1].matches("[0-9]{2}")) {
-            throw new IllegalArgumentException("\"" + text + "\" is not a network of IPv6");
+            throw new IllegalArgumentException("\"" + text + "\" is not an IPv6 prefix of 32 to 96 bits");
         }
         int bits = Integer.parseInt(parts[1]);
         if (bits % 8 != 0 || bits < 32 || bits > 96) {
@@ -35,7 +42,9 @@ final class Prefix {
         return new Prefix(Arrays.copyOf(address, bits / 8));
     }
 
-    /** The IPv6 address of an IPv4 one. */
+    /**
+ * Returns the IPv6 address that represents an IPv4 address.
+ */
     byte[] with(byte[] four) {
         byte[] six = Arrays.copyOf(network, 16);
         int at = network.length;

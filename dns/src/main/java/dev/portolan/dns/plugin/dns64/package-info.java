@@ -1,4 +1,6 @@
-/** The plugin {@code dns64}: makes IPv6 addresses of IPv4 ones for clients behind NAT64. */
+/**
+ * The {@code dns64} plugin, which synthesizes AAAA records for clients behind NAT64.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.dns64;
 

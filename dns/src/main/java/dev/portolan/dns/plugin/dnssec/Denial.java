@@ -12,10 +12,7 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Says that there is nothing without looking at the rest of the zone: the name is said to exist,
- * with every usual type but the one that was asked for, and nothing is said to lie between it and
- * the very next name that there could be (<i>black lies</i>, now compact denial of existence, RFC
- * 9824).
+ * Builds NSEC records for compact denial of existence (RFC 9824, formerly <i>black lies</i>), which needs no knowledge of the rest of the zone. The record claims that the name exists without the queried type, and its next name is the name's immediate successor.
  */
 final class Denial {
     private static final int[] ANYWHERE = {
@@ -56,25 +53,33 @@ final class Denial {
     };
     private static final int[] AT_A_CUT = {Type.NS, Type.RRSIG, Type.NSEC};
 
-    /** The marker of names that do not exist, which dnsjava does not know (RFC 9824 §3.1). */
+    /**
+ * The pseudo-type that marks a nonexistent name (RFC 9824 §3.1). dnsjava has no constant for it.
+ */
     private static final int NXNAME = 128;
 
     private static final int[] NOWHERE = {Type.RRSIG, Type.NSEC, NXNAME};
 
     private Denial() {}
 
-    /** Says that {@code type} is not there. */
+    /**
+ * Returns an NSEC record that lists all common types except {@code type}.
+ */
     static ResourceRecord of(DomainName name, int type, DomainName zone, long ttl) {
         int[] usual = name.equals(zone) ? AT_THE_TOP : ANYWHERE;
         return nsec(name, ttl, Arrays.stream(usual).filter(one -> one != type).toArray());
     }
 
-    /** Says that the name does not exist, to who knows the marker. */
+    /**
+ * Returns an NSEC record with the NXNAME type, from which a resolver can infer NXDOMAIN.
+ */
     static ResourceRecord ofName(DomainName name, long ttl) {
         return nsec(name, ttl, NOWHERE);
     }
 
-    /** Says that a delegation has no DS: what is below is not signed. */
+    /**
+ * Returns an NSEC record that proves that a delegation has no DS record.
+ */
     static ResourceRecord ofInsecureDelegation(DomainName name, long ttl) {
         return nsec(name, ttl, AT_A_CUT);
     }
@@ -82,11 +87,11 @@ final class Denial {
     private static ResourceRecord nsec(DomainName name, long ttl, int[] types) {
         try {
             Name owner = new Name(name.toWire());
-            // A name of 255 bytes has none after it that is below it; its own will do.
+            // If another label would exceed the 255-byte limit, use the owner as the next name.
             Name next = name.length() > 253 ? owner : Name.fromString("\\000", owner);
             return ResourceRecord.of(new NSECRecord(owner, DClass.IN, ttl, next, types));
         } catch (IOException e) {
-            throw new IllegalStateException("not a name: " + name, e);
+            throw new IllegalStateException("invalid domain name: " + name, e);
         }
     }
 }

@@ -22,7 +22,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Publishes the keys of its zones, and signs what the rest of the chain answers. */
+/**
+ * The {@code dnssec} plugin. Serves the DNSKEY records of its zones, and signs the responses of later plugins if the query sets the DO flag.
+ */
 final class DnssecPlugin implements Plugin {
     private final List<DomainName> zones;
     private final Signer signer;
@@ -58,7 +60,9 @@ final class DnssecPlugin implements Plugin {
         return query.dnssecOk() ? signed(request, reply, next, count) : reply;
     }
 
-    /** The longest of the zones that a name is in. */
+    /**
+ * Returns the most specific signed zone that contains the name.
+ */
     private Optional<DomainName> zoneOf(DomainName name) {
         Optional<DomainName> longest = Optional.empty();
         for (DomainName zone : zones) {
@@ -77,7 +81,7 @@ final class DnssecPlugin implements Plugin {
             return reply;
         }
         if (!authority.isEmpty() && authority.getFirst().type() == RecordType.SOA) {
-            // With more than the SOA there is a proof already.
+            // Records beside the SOA mean that the response already carries a proof of denial.
             return authority.size() == 1
                     ? denied(request, reply, end(query.name(), reply.answers()), next, count)
                     : reply;
@@ -88,7 +92,9 @@ final class DnssecPlugin implements Plugin {
                 signed(reply.additional(), count));
     }
 
-    /** Where aliases lead to. */
+    /**
+ * Returns the name at the end of the CNAME chain that begins at {@code start}.
+ */
     private static DomainName end(DomainName start, List<ResourceRecord> answers) {
         DomainName name = start;
         for (ResourceRecord record : answers) {
@@ -100,10 +106,9 @@ final class DnssecPlugin implements Plugin {
     }
 
     /**
-     * A name that does not exist exists from now on, without any type.
-     *
-     * @param missing what there is nothing of the type at
-     */
+ * Adds a signed NSEC record to a negative response. NXDOMAIN becomes NOERROR, as compact denial requires.
+ * @param missing the name that lacks the queried type
+ */
     private Reply denied(
             Request request, Reply reply, DomainName missing, Handler next, SigningCount count) {
         int type = request.query().type();
@@ -126,7 +131,9 @@ final class DnssecPlugin implements Plugin {
                         reply.additional());
     }
 
-    /** Whether another zone begins there: only the rest of the chain knows. */
+    /**
+ * Sends an NS query to the next plugin to find out whether the name is a delegation point.
+ */
     private static boolean isCut(Request request, DomainName name, Handler next) {
         return isReferral(
                 next.handle(request.withQuery(request.query().about(name, RecordType.NS))));
@@ -138,7 +145,9 @@ final class DnssecPlugin implements Plugin {
                 && reply.authority().stream().noneMatch(record -> record.type() == RecordType.SOA);
     }
 
-    /** The name servers of another zone are its own affair; whether it is signed is said here. */
+    /**
+ * Signs a referral's DS records, or a proof that there are none. The NS records belong to the child zone and stay unsigned.
+ */
     private List<ResourceRecord> referral(List<ResourceRecord> authority, SigningCount count) {
         List<ResourceRecord> keys =
                 authority.stream().filter(record -> record.type() == RecordType.DS).toList();
@@ -153,7 +162,9 @@ final class DnssecPlugin implements Plugin {
                 .toList();
     }
 
-    /** All records, each set followed by its signatures; what is signed already stays so. */
+    /**
+ * Returns the records with each RRset followed by its signatures. RRsets that are already signed or are outside the zones stay unchanged.
+ */
     private List<ResourceRecord> signed(List<ResourceRecord> records, SigningCount count) {
         List<ResourceRecord> signed = new ArrayList<>(records.size() * 2);
         for (List<ResourceRecord> set : RecordSets.of(records)) {

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code dnssec [ZONES...] { key file KEY...; cache_capacity CAPACITY }}. */
+/**
+ * Parses the Corefile directive {@code dnssec [ZONES...] { key file KEY...; cache_capacity CAPACITY }} and loads its keys.
+ */
 public final class DnssecSetup implements PluginSetup {
     private static final int CAPACITY = 10_000;
 
@@ -53,7 +55,7 @@ public final class DnssecSetup implements PluginSetup {
         if (!args.getFirst().text().equals("file")) {
             throw Words.problem(
                     args.getFirst(),
-                    "only keys in files are available, not " + args.getFirst().text());
+                    "unsupported key source " + args.getFirst().text() + "; use \"key file\"");
         }
         return args.subList(1, args.size()).stream().map(word -> key(word, zones, input)).toList();
     }

@@ -18,7 +18,9 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Private keys in BIND's format: lines of {@code NAME: VALUE}, numbers in Base64. */
+/**
+ * A parser for BIND's {@code .private} key files, which consist of {@code NAME: VALUE} lines with numbers in Base64.
+ */
 final class PrivateKeyFile {
     private final Path file;
     private final Map<String, String> values = new HashMap<>();
@@ -37,8 +39,10 @@ final class PrivateKeyFile {
     }
 
     /**
-     * @throws IllegalArgumentException when it is none, or of an algorithm that is not available
-     */
+ * Parses the text of a key file.
+ * @param file the path, for error messages
+ * @throws IllegalArgumentException if the key is malformed or its algorithm is unsupported
+ */
     static PrivateKey read(Path file, String text) {
         return new PrivateKeyFile(file, text).key();
     }
@@ -58,10 +62,7 @@ final class PrivateKeyFile {
                 case DNSSEC.Algorithm.ED448 -> edwards(NamedParameterSpec.ED448);
                 default ->
                         throw new IllegalArgumentException(
-                                file
-                                        + " has a key of the algorithm "
-                                        + algorithm
-                                        + ", which is not available");
+                                file + " uses the unsupported key algorithm " + algorithm);
             };
         } catch (GeneralSecurityException | NumberFormatException e) {
             throw new IllegalArgumentException(file + " has no usable key: " + e, e);
@@ -108,7 +109,7 @@ final class PrivateKeyFile {
     private String value(String name) {
         String value = values.get(name);
         if (value == null) {
-            throw new IllegalArgumentException(file + " has no line " + name + ":");
+            throw new IllegalArgumentException(file + " lacks the required field " + name);
         }
         return value;
     }

@@ -7,11 +7,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Puts records together that are signed together. */
+/**
+ * Groups records into RRsets, the unit that DNSSEC signs.
+ */
 final class RecordSets {
     private RecordSets() {}
 
-    /** Sets of one name and type, in the order of their first records. */
+    /**
+ * Groups records by owner and type, in order of first appearance.
+ */
     static List<List<ResourceRecord>> of(List<ResourceRecord> records) {
         List<List<ResourceRecord>> sets = new ArrayList<>(records.size());
         for (ResourceRecord record : records) {
@@ -36,7 +40,9 @@ final class RecordSets {
         return one.type() == other.type() && one.owner().equals(other.owner());
     }
 
-    /** Whether a set needs no signature: it has one, or is one. */
+    /**
+ * Returns true if {@code records} has an RRSIG that covers {@code first}, or {@code first} is itself an RRSIG.
+ */
     static boolean isSigned(List<ResourceRecord> records, ResourceRecord first) {
         if (first.type() == RecordType.RRSIG) {
             return true;

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Signatures by what they sign; those that were not used for longest make room. Safe for use by
- * many threads.
+ * An LRU cache of RRSIG records, keyed by the content of the RRset that they cover. Thread-safe.
  */
 final class SignatureCache {
     private final int capacity;
@@ -32,8 +31,9 @@ final class SignatureCache {
     }
 
     /**
-     * @param renew when others are to be made
-     */
+ * Caches the signatures of an RRset.
+ * @param renew the time from which lookups miss, so that the RRset is signed again
+ */
     void put(ByteBuffer signed, List<ResourceRecord> records, Instant renew) {
         synchronized (signatures) {
             signatures.put(signed, new Signed(List.copyOf(records), renew));

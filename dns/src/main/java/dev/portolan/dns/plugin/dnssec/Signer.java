@@ -20,11 +20,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Signs sets of records. With keys of both kinds the entry points sign the keys and the others sign
- * everything else; otherwise every key signs everything.
+ * Signs RRsets and caches the signatures. If there are both key-signing keys (KSKs) and zone-signing keys (ZSKs), the KSKs sign the DNSKEY RRset and the ZSKs sign the rest. Otherwise every key signs every RRset.
  */
 final class Signer {
-    /** Clocks of others may be behind, and be wrong about summer time. */
+    /**
+ * An allowance for validators with slow clocks or wrong daylight saving time.
+ */
     private static final Duration BEFORE = Duration.ofHours(3);
 
     private static final Duration VALID = Duration.ofDays(8);
@@ -51,25 +52,25 @@ final class Signer {
         return cache;
     }
 
-    /** The keys that a zone publishes. */
+    /**
+ * Returns the DNSKEY RRset to publish at a zone's apex.
+ */
     List<ResourceRecord> published(DomainName zone) {
         return keys.stream().map(key -> ResourceRecord.of(key.in(name(zone)))).toList();
     }
 
     /**
-     * The signatures of a set that is known already; their owner is that of the set.
-     *
-     * @param set records of one name and type
-     */
+ * Returns the cached signatures of an RRset, with the owner name in the RRset's letter case.
+ */
     Optional<List<ResourceRecord>> known(List<ResourceRecord> set, DomainName zone) {
         return cache.get(content(set, zone), clock.instant())
                 .map(found -> ownedBy(set.getFirst().owner(), found));
     }
 
     /**
-     * @param set records of one name and type
-     * @throws IllegalStateException when a key cannot sign them
-     */
+ * Signs an RRset and caches the signatures.
+ * @throws IllegalStateException if signing fails
+ */
     List<ResourceRecord> sign(List<ResourceRecord> set, DomainName zone) {
         Instant now = clock.instant();
         var records = new RRset();
@@ -94,7 +95,9 @@ final class Signer {
         return signatures.stream().map(signature -> signature.withOwner(owner)).toList();
     }
 
-    /** The same for the same records in any order. */
+    /**
+ * Serializes an RRset to a key that is independent of record order.
+ */
     private static ByteBuffer content(List<ResourceRecord> set, DomainName zone) {
         ResourceRecord first = set.getFirst();
         String owner = first.owner().lowerCase() + " " + zone.lowerCase();
@@ -119,7 +122,7 @@ final class Signer {
         try {
             return new Name(name.toWire());
         } catch (IOException e) {
-            throw new IllegalStateException("not a name: " + name, e);
+            throw new IllegalStateException("invalid domain name: " + name, e);
         }
     }
 }

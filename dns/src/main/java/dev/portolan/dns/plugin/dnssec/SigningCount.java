@@ -2,5 +2,7 @@ package dev.portolan.dns.plugin.dnssec;
 
 import io.micrometer.core.instrument.Counter;
 
-/** How often a signature was there, and how often one had to be made. */
+/**
+ * The hit and miss counters of the DNSSEC signature cache for one listener.
+ */
 record SigningCount(Counter hits, Counter misses) {}

@@ -15,21 +15,21 @@ import java.security.PrivateKey;
 import java.time.Instant;
 
 /**
- * A key that signs: a pair of files as {@code dnssec-keygen} writes them. The names of keys and
- * zones need not be the same.
- *
- * @param shared the record that is published
+ * A DNSSEC key pair, read from the two files that {@code dnssec-keygen} writes. The key's owner name may differ from the zones that it signs.
  */
 public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
     private static final long TTL = 3600;
 
-    /** Says that a key is a secure entry point (RFC 4034 §2.1.1): it signs other keys. */
+    /**
+ * The Secure Entry Point flag (RFC 4034 §2.1.1), which marks a key-signing key.
+ */
     private static final int ENTRY_POINT = 1;
 
     /**
-     * @param name of both files, without {@code .key} and {@code .private}
-     * @throws IllegalArgumentException when a file is missing or they are no pair of keys
-     */
+ * Reads a key pair and checks it with a test signature.
+ * @param name the path of both files without {@code .key} or {@code .private}
+ * @throws IllegalArgumentException if a file is missing or invalid, or the keys do not match
+ */
     public static SigningKey read(Path name) {
         Path shared = Path.of(name + ".key");
         Path secret = Path.of(name + ".private");
@@ -58,7 +58,7 @@ public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
             return key;
         } catch (DNSSEC.DNSSECException e) {
             throw new IllegalArgumentException(
-                    "the key " + key.shared().getName() + " is no pair or cannot sign: " + e, e);
+                    "the private key for " + key.shared().getName() + " cannot sign or does not match the public key: " + e, e);
         }
     }
 
@@ -66,7 +66,9 @@ public record SigningKey(DNSKEYRecord shared, PrivateKey secret) {
         return (shared.getFlags() & ENTRY_POINT) != 0;
     }
 
-    /** The published record, as that of a zone. */
+    /**
+ * Returns the DNSKEY record with the zone as its owner.
+ */
     public DNSKEYRecord in(Name zone) {
         return new DNSKEYRecord(
                 zone,

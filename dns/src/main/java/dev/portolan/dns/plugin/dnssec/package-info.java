@@ -1,4 +1,6 @@
-/** The plugin {@code dnssec}: signs answers as they are given. */
+/**
+ * The {@code dnssec} plugin, which signs responses on the fly.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.dnssec;
 

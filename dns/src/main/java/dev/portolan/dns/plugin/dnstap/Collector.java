@@ -16,19 +16,23 @@ import java.time.Duration;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** Where messages go. */
+/**
+ * The address and transport of a process that receives dnstap messages.
+ */
 sealed interface Collector {
     /**
-     * Connects. Blocking.
-     *
-     * @param timeout for the connection
-     */
+ * Opens a connection, blocking until it is established or fails.
+ */
     Connection connect(Duration timeout) throws IOException;
 
-    /** Two streams and what closes both; may be closed by another thread. */
+    /**
+ * An open connection. Another thread may close {@code socket} to abort blocked I/O.
+ */
     record Connection(InputStream input, OutputStream output, Closeable socket) {}
 
-    /** A socket in the file system. */
+    /**
+ * A collector on a Unix domain socket.
+ */
     record Local(Path path) implements Collector {
         @Override
         public Connection connect(Duration timeout) throws IOException {
@@ -52,10 +56,9 @@ sealed interface Collector {
     }
 
     /**
-     * Over TCP.
-     *
-     * @param buffer of the kernel, in bytes
-     */
+ * A collector reached over TCP.
+ * @param buffer the size of the kernel's send buffer
+ */
     record Remote(String host, int port, int buffer) implements Collector {
         @Override
         public Connection connect(Duration timeout) throws IOException {
@@ -82,10 +85,9 @@ sealed interface Collector {
     }
 
     /**
-     * Over TLS.
-     *
-     * @param verified whether its certificate must be good for its name
-     */
+ * A collector reached over TLS.
+ * @param verified whether its certificate must be trusted and match the host name
+ */
     record Secured(Remote remote, boolean verified) implements Collector {
         @Override
         public Connection connect(Duration timeout) throws IOException {
@@ -103,7 +105,8 @@ sealed interface Collector {
                 }
                 socket.startHandshake();
                 socket.setSoTimeout(0);
-                // To close the TLS socket may mean to wait for a write that is stuck.
+                // Hand out the plain socket for closing: closing the TLS socket can block behind a
+                // stuck write.
                 return new Connection(socket.getInputStream(), socket.getOutputStream(), plain);
             } catch (IOException | RuntimeException e) {
                 plain.close();

@@ -11,7 +11,9 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Which certificates of collectors are good: those that Java trusts, or all. */
+/**
+ * Creates TLS socket factories for dnstap collectors, either with the JVM's trust store or without verification.
+ */
 final class CollectorTrust {
     private CollectorTrust() {}
 
@@ -25,7 +27,9 @@ final class CollectorTrust {
         }
     }
 
-    /** What {@code skipverify} asks for. */
+    /**
+ * The trust manager for the {@code skipverify} option.
+ */
     private static final class Anybody extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}

@@ -8,7 +8,9 @@ import dev.portolan.dns.wire.Reply;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells collectors of every exchange of its block, and of what was asked of upstreams for it. */
+/**
+ * The {@code dnstap} plugin. Reports a server block's exchanges with clients and upstreams to every configured collector.
+ */
 final class DnstapPlugin implements Plugin, UpstreamTap {
     private final List<Tap> taps;
 

@@ -20,8 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code dnstap SOCKET [full [BUFFER [QUEUE]]] { identity NAME; version VERSION; extra FORMAT;
- * message_types TYPES...; skipverify }}, once for each collector.
+ * Parses the Corefile directive {@code dnstap SOCKET [full [BUFFER [QUEUE]]] { identity NAME; version VERSION; extra FORMAT; message_types TYPES...; skipverify }}, which appears once per collector.
  */
 public final class DnstapSetup implements PluginSetup {
     private static final Pattern REMOTE =
@@ -54,7 +53,7 @@ public final class DnstapSetup implements PluginSetup {
         }
         boolean full = args.size() > 1;
         if (full && !args.get(1).text().equals("full")) {
-            throw Words.problem(args.get(1), "only full can stand after the socket");
+            throw Words.problem(args.get(1), "expected 'full' after the socket");
         }
         int buffer = args.size() > 2 ? Words.number(args.get(2), 1, 1024) : 1;
         int queue = args.size() > 3 ? Words.number(args.get(3), 1, 4096) : 1;
@@ -102,9 +101,7 @@ public final class DnstapSetup implements PluginSetup {
     }
 
     private static String notACollector(String text) {
-        return "\""
-                + text
-                + "\" is no socket such as /run/dnstap.sock, tcp://HOST:PORT or tls://HOST:PORT";
+        return "invalid socket address \"" + text + "\"; use a path such as /run/dnstap.sock, tcp://HOST:PORT or tls://HOST:PORT";
     }
 
     private static Set<MessageType> types(Directive line) {
@@ -120,10 +117,7 @@ public final class DnstapSetup implements PluginSetup {
                             .orElseThrow(() ->
                                     Words.problem(
                                             word,
-                                            "unknown message type "
-                                                    + word.text()
-                                                    + "; there are CLIENT_QUERY, CLIENT_RESPONSE,"
-                                                    + " FORWARDER_QUERY and FORWARDER_RESPONSE")));
+                                            "unknown message type " + word.text() + "; use CLIENT_QUERY, CLIENT_RESPONSE, FORWARDER_QUERY or FORWARDER_RESPONSE")));
         }
         return types;
     }

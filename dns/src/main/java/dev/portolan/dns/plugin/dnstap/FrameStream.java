@@ -11,9 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The writing end of a stream of frames, as dnstap's collectors read it: a handshake, then frames
- * with their length before them. Blocking; for one thread.
- *
+ * The sender side of Frame Streams, the transport of dnstap: a handshake followed by length-prefixed frames. Blocking and not thread-safe.
  * @see <a href="https://farsightsec.github.io/fstrm/">Frame Streams</a>
  */
 final class FrameStream {
@@ -21,7 +19,9 @@ final class FrameStream {
             "protobuf:dnstap.Dnstap".getBytes(StandardCharsets.US_ASCII);
     private static final int BUFFER = 64 << 10;
 
-    /** Stands where the length of a frame would: a control frame follows. */
+    /**
+ * A frame length of zero announces a control frame.
+ */
     private static final int ESCAPE = 0;
 
     private static final int ACCEPT = 1;
@@ -42,10 +42,9 @@ final class FrameStream {
     }
 
     /**
-     * Agrees with the reader on dnstap.
-     *
-     * @throws IOException also when the reader wants something else
-     */
+ * Performs the READY, ACCEPT, START handshake.
+ * @throws IOException if I/O fails or the collector does not accept dnstap
+ */
     static FrameStream begin(InputStream input, OutputStream output) throws IOException {
         var stream = new FrameStream(input, output);
         stream.control(READY, true);
@@ -54,7 +53,9 @@ final class FrameStream {
         return stream;
     }
 
-    /** Leaves at the latest with {@link #flush}. */
+    /**
+ * Buffers a data frame. Call {@link #flush} to ensure that it is sent.
+ */
     void write(byte[] frame) throws IOException {
         output.writeInt(frame.length);
         output.write(frame);
@@ -64,7 +65,9 @@ final class FrameStream {
         output.flush();
     }
 
-    /** Says that nothing more will come, and waits until the reader has seen that. */
+    /**
+ * Sends STOP and waits for FINISH.
+ */
     void end() throws IOException {
         control(STOP, false);
         expect(FINISH);
@@ -86,20 +89,21 @@ final class FrameStream {
         int escape = input.readInt();
         int length = input.readInt();
         if (escape != ESCAPE || length < 4 || length > LONGEST_CONTROL) {
-            throw new IOException("the collector does not speak Frame Streams");
+            throw new IOException("the collector sent an invalid Frame Streams control header");
         }
         byte[] frame = input.readNBytes(length);
         if (frame.length < length || frame[3] != type) {
-            throw new IOException("the collector does not follow Frame Streams");
+            throw new IOException("the collector sent an incomplete or unexpected Frame Streams control frame");
         }
         if (type == ACCEPT && !takesDnstap(frame)) {
             throw new IOException(
-                    "the collector does not take "
-                            + new String(CONTENT, StandardCharsets.US_ASCII));
+                    "the collector does not accept the content type " + new String(CONTENT, StandardCharsets.US_ASCII));
         }
     }
 
-    /** One that names no type takes any. */
+    /**
+ * Returns true if an ACCEPT frame lists the dnstap content type, or lists no type at all.
+ */
     private static boolean takesDnstap(byte[] accept) {
         ByteBuffer fields = ByteBuffer.wrap(accept, 4, accept.length - 4);
         boolean isOpen = true;

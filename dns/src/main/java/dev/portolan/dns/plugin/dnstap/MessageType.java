@@ -1,9 +1,7 @@
 package dev.portolan.dns.plugin.dnstap;
 
 /**
- * Whose message it is, by the names and numbers of dnstap. Only those of clients and forwarders
- * occur here; the others may be named all the same.
- *
+ * The dnstap message types, in the order of their protobuf numbers. This server emits only the client and forwarder types, but {@code message_types} accepts all.
  * @see <a href="https://github.com/dnstap/dnstap.pb/blob/master/dnstap.proto">dnstap.proto</a>
  */
 enum MessageType {

@@ -8,8 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The message of a query, made again of what was read of it: header, question and OPT record. One
- * that is signed is there as it came.
+ * Re-encodes a parsed query in wire format: header, question and OPT record. A TSIG-signed query is returned as it was received.
  */
 final class QueryMessage {
     private static final int HEADER = 12;

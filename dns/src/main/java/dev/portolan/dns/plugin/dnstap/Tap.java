@@ -10,7 +10,9 @@ import io.micrometer.core.instrument.Counter;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** What one collector is told. Safe for use by many threads. */
+/**
+ * The sink for one collector. Filters exchanges by message type, timestamps them and queues them for sending. Thread-safe.
+ */
 final class Tap {
     private static final Reply NONE = Reply.silence("");
 
@@ -27,7 +29,7 @@ final class Tap {
                 new TapQueue(
                         settings,
                         Counter.builder("portolan_dns_dnstap_dropped")
-                                .description("Exchanges that a dnstap collector was not told of.")
+                                .description("DNS exchanges dropped instead of being sent to a dnstap collector.")
                                 .tag("to", settings.collector().toString())
                                 .register(services.registry()));
         this.tellsOfClients =
@@ -60,7 +62,9 @@ final class Tap {
         }
     }
 
-    /** Is filled in here, since what plugins know of a query belongs to its thread. */
+    /**
+ * Expands the {@code extra} format before queuing, because a request's metadata is confined to the thread that serves it.
+ */
     private String extra(Exchange exchange) {
         return settings.extra().map(format -> format.fill(exchange)).orElse("");
     }

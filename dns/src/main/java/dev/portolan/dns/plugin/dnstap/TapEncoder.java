@@ -15,13 +15,13 @@ import java.time.Instant;
 import java.util.Arrays;
 
 /**
- * Makes the protobuf messages of dnstap. The DNS messages in them are encoded again, so that those
- * who answer queries need not keep them. For one thread.
- *
+ * Encodes exchanges as dnstap protobuf messages. The embedded DNS messages are re-encoded here, so that serving threads need not retain their buffers. Not thread-safe.
  * @see <a href="https://github.com/dnstap/dnstap.pb/blob/master/dnstap.proto">dnstap.proto</a>
  */
 final class TapEncoder {
-    /** Fields of {@code Dnstap}. */
+    /**
+ * Field numbers of the protobuf type {@code Dnstap}.
+ */
     private static final int IDENTITY = 1;
 
     private static final int VERSION = 2;
@@ -30,7 +30,9 @@ final class TapEncoder {
     private static final int TYPE = 15;
     private static final int TYPE_MESSAGE = 1;
 
-    /** Fields of {@code Message}. */
+    /**
+ * Field numbers of the protobuf type {@code Message}.
+ */
     private static final int MESSAGE_TYPE = 1;
 
     private static final int SOCKET_FAMILY = 2;
@@ -58,7 +60,9 @@ final class TapEncoder {
         this.settings = settings;
     }
 
-    /** Takes one message after the other. */
+    /**
+ * A consumer of encoded dnstap messages.
+ */
     @FunctionalInterface
     interface Output {
         void write(byte[] message) throws IOException;
@@ -77,7 +81,9 @@ final class TapEncoder {
         }
     }
 
-    /** A zone transfer is an answer of many messages. */
+    /**
+ * Writes the dnstap message for a response. With {@code full}, a zone transfer yields one per DNS message.
+ */
     private void answer(Tapped tapped, Reply reply, MessageType type, Output output)
             throws IOException {
         Query query = tapped.query();
@@ -136,8 +142,9 @@ final class TapEncoder {
     }
 
     /**
-     * @param response the DNS message of the answer, where there is one to be sent
-     */
+ * Encodes the protobuf type {@code Message}.
+ * @param response the DNS response in wire format, or an empty array to omit it
+ */
     private byte[] inner(Tapped tapped, MessageType type, byte[] response) throws IOException {
         var bytes = new ByteArrayOutputStream(response.length + 128);
         var output = CodedOutputStream.newInstance(bytes);
@@ -162,9 +169,8 @@ final class TapEncoder {
     }
 
     /**
-     * dnstap wants the asked server in the response address; CoreDNS has a forwarder's upstream in
-     * the query address. An upstream is in both.
-     */
+ * Writes the protocol, addresses and ports. An upstream appears both as the response address, as dnstap specifies, and as the query address, as in CoreDNS.
+ */
     private static void peers(CodedOutputStream output, Tapped tapped) throws IOException {
         InetSocketAddress asker;
         InetSocketAddress asked;

@@ -16,15 +16,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What waits to be sent to one collector, and the thread that sends it. Nobody waits for the
- * collector: what does not fit into the queue is dropped and counted. Safe for use by many threads.
+ * A bounded queue of events for one dnstap collector, and the thread that sends them. Queries never wait for the collector: if the queue is full, events are dropped and counted. Thread-safe.
  */
 final class TapQueue implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TapQueue.class);
     private static final int BATCH = 512;
     private static final Duration IDLE = Duration.ofMillis(250);
 
-    /** Lets a batch gather, so that not every query wakes the thread. */
+    /**
+ * The pause after a partial batch, which keeps each query from waking the thread.
+ */
     private static final Duration GATHERING = Duration.ofMillis(20);
 
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofSeconds(1);
@@ -39,7 +40,9 @@ final class TapQueue implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closing;
 
-    /** These belong to the thread. */
+    /**
+ * This field and the next two are confined to the sender thread.
+ */
     private final List<Tapped> batch = new ArrayList<>(BATCH);
 
     private long reported = System.nanoTime();
@@ -68,7 +71,9 @@ final class TapQueue implements AutoCloseable {
         droppedInAll.increment(count);
     }
 
-    /** Sends what waits if the collector takes it within a short time. */
+    /**
+ * Waits up to {@link #LAST_WORDS} for the queue to drain, then interrupts the sender thread.
+ */
     @Override
     public void close() throws InterruptedException {
         closing = true;
@@ -95,7 +100,9 @@ final class TapQueue implements AutoCloseable {
         }
     }
 
-    /** Over one connection, until it breaks or nothing more is to be sent. */
+    /**
+ * Sends events over one connection until it fails, or until the sender is closed and the queue is empty.
+ */
     private void sendToOne() throws InterruptedException {
         try {
             Collector.Connection connection = settings.collector().connect(TIMEOUT);
@@ -119,7 +126,9 @@ final class TapQueue implements AutoCloseable {
         }
     }
 
-    /** A collector that says nothing is given up: its socket is closed under the handshake. */
+    /**
+ * Performs the Frame Streams handshake. A watchdog thread closes the socket if the collector does not respond in time.
+ */
     private static FrameStream begin(Collector.Connection connection, Closeable socket)
             throws IOException {
         Thread limit = Thread.ofVirtual().name("dns-dnstap-limit").start(() -> closeLater(socket));
@@ -135,7 +144,7 @@ final class TapQueue implements AutoCloseable {
             Thread.sleep(TIMEOUT);
             close(socket);
         } catch (InterruptedException e) {
-            log.trace("event=dns.dnstap.in-time");
+            log.trace("event=dns.dnstap.watchdog-cancelled");
         }
     }
 

@@ -6,12 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What one collector gets.
- *
- * @param full whether the DNS messages themselves are sent too
- * @param queue how many exchanges may wait to be sent
- * @param identity of this server
- * @param extra a text for each message
+ * The options of one {@code dnstap} directive.
+ * @param full whether to include the DNS messages in wire format
+ * @param queue the maximum number of exchanges waiting to be sent
+ * @param identity this server's name in dnstap messages
+ * @param extra the format of each message's {@code extra} field
  */
 record TapSettings(
         Collector collector,

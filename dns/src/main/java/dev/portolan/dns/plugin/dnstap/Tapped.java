@@ -8,17 +8,22 @@ import dev.portolan.dns.wire.Reply;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A question and what became of it, on its way to a collector: up to two messages. */
+/**
+ * A finished DNS exchange queued for a collector. Becomes a dnstap query message and, if there was a response, a response message.
+ */
 sealed interface Tapped {
     Request request();
 
-    /** When the answer was there, or was given up. */
+    /**
+ * Returns the time at which the exchange completed or failed.
+ */
     Instant end();
 
-    /** From question to answer. */
     long nanos();
 
-    /** The text that goes with both messages. */
+    /**
+ * Returns the value of the {@code extra} field for both messages.
+ */
     String extra();
 
     Optional<Reply> reply();
@@ -31,7 +36,9 @@ sealed interface Tapped {
         return end().minusNanos(nanos());
     }
 
-    /** A client has asked this server. */
+    /**
+ * An exchange between a client and this server.
+ */
     record ByClient(Exchange exchange, Instant end, String extra) implements Tapped {
         @Override
         public Request request() {
@@ -49,7 +56,9 @@ sealed interface Tapped {
         }
     }
 
-    /** This server has asked another one. */
+    /**
+ * An exchange between this server and an upstream.
+ */
     record ByForwarder(
             Request request,
             UpstreamTap.Peer upstream,

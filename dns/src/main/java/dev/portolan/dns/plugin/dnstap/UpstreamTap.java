@@ -6,15 +6,19 @@ import dev.portolan.dns.wire.Reply;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** Is told what was asked of other name servers. Quick, and safe for use by many threads. */
+/**
+ * The hook through which {@code forward} reports upstream exchanges to {@code dnstap}. Implementations must be fast and thread-safe.
+ */
 public interface UpstreamTap {
     /**
-     * @param request on whose behalf
-     * @param reply nothing where none came
-     * @param nanos that it took
-     */
+ * Called after each attempt to query an upstream.
+ * @param request the client request that was forwarded
+ * @param reply the upstream's response, or empty if the attempt failed
+ */
     void exchanged(Request request, Peer upstream, Optional<Reply> reply, long nanos);
 
-    /** Who was asked, and whether over TCP. */
+    /**
+ * The address and transport of an upstream.
+ */
     record Peer(InetSocketAddress address, boolean overTcp) {}
 }

@@ -1,4 +1,6 @@
-/** The plugin {@code dnstap}: sends queries and replies to a collector, as dnstap has them. */
+/**
+ * The {@code dnstap} plugin, which logs queries and responses to a collector in dnstap format.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.dnstap;
 

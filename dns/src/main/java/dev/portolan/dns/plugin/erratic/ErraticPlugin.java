@@ -16,9 +16,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Gives every name the same address; some replies come late, cut or not at all. */
+/**
+ * The {@code erratic} plugin. Answers every name with a fixed address, and drops, delays or truncates some responses.
+ */
 final class ErraticPlugin implements Plugin {
-    /** Addresses of the documentation (RFC 5737, RFC 3849). */
+    /**
+ * Addresses from the ranges reserved for documentation (RFC 5737, RFC 3849).
+ */
     private static final byte[] IPV4 = {(byte) 192, 0, 2, 53};
 
     private static final byte[] IPV6 = {
@@ -30,10 +34,9 @@ final class ErraticPlugin implements Plugin {
     private final AtomicLong queries = new AtomicLong();
 
     /**
-     * What the directive says. Of so many queries one is dropped, delayed, or cut; 0 for none.
-     *
-     * @param large whether an answer has 30 A records instead of one
-     */
+ * The options of the {@code erratic} directive. A fault with the value N affects every Nth query; 0 disables it.
+ * @param large whether an answer has 30 A records instead of one
+ */
     record Settings(
             List<DomainName> zones,
             int drop,
@@ -67,7 +70,7 @@ final class ErraticPlugin implements Plugin {
             return Reply.silence(name());
         }
         if (isTurn(number, settings.delay())) {
-            pause();
+            delayResponse();
         }
         boolean cut = isTurn(number, settings.truncate());
         return switch (request.query().type()) {
@@ -87,7 +90,7 @@ final class ErraticPlugin implements Plugin {
         return oneOf > 0 && number % oneOf == 0;
     }
 
-    private void pause() {
+    private void delayResponse() {
         try {
             Thread.sleep(settings.pause());
         } catch (InterruptedException e) {
@@ -99,7 +102,9 @@ final class ErraticPlugin implements Plugin {
         return Reply.answer(name(), records, List.of()).with(Flags.TRUNCATED, cut);
     }
 
-    /** A small zone; its last record is missing when it is cut (RFC 5936 §2.2). */
+    /**
+ * Returns a small zone for AXFR. A truncated transfer lacks the closing SOA record (RFC 5936 §2.2).
+ */
     private static List<ResourceRecord> transfer(DomainName zone, boolean cut) {
         DomainName server = DomainName.below(zone, "ns");
         ResourceRecord soa =

@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code erratic [ZONES...] { drop [N]; delay [N [DURATION]]; truncate [N]; large }}. */
+/**
+ * Parses the Corefile directive {@code erratic [ZONES...] { drop [N]; delay [N [DURATION]]; truncate [N]; large }}.
+ */
 public final class ErraticSetup implements PluginSetup {
     private static final int DEFAULT = 2;
 

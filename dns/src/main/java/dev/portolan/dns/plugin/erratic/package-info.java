@@ -1,4 +1,6 @@
-/** The plugin {@code erratic}: behaves badly, to test clients with. */
+/**
+ * The {@code erratic} plugin, which injects faults for testing DNS clients.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.erratic;
 

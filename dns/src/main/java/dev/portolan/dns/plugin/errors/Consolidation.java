@@ -8,7 +8,9 @@ import org.slf4j.event.Level;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Errors that are alike, told together once in a while. Safe for use by many threads. */
+/**
+ * Counts the errors that match a pattern and logs one summary line per period. Thread-safe.
+ */
 final class Consolidation {
     private final Rule rule;
     private final Logger log;
@@ -16,13 +18,17 @@ final class Consolidation {
     private final AtomicInteger count = new AtomicInteger();
 
     /**
-     * @param period as the Corefile writes it, and how long that is
-     * @param pattern found somewhere in the error's text
-     * @param showsFirst whether the first error of a period is told at once, in full
-     */
+ * One {@code consolidate} option.
+ * @param period the period as written in the Corefile, for the summary line
+ * @param length the parsed period
+ * @param pattern a regular expression matched anywhere in the error message
+ * @param showsFirst whether to log the first error of each period immediately and in full
+ */
     record Rule(String period, Duration length, Pattern pattern, Level level, boolean showsFirst) {}
 
-    /** Runs something after a while, on another thread. */
+    /**
+ * Runs a task on another thread after a delay.
+ */
     @FunctionalInterface
     interface Later {
         void run(Duration delay, Runnable task);
@@ -34,7 +40,9 @@ final class Consolidation {
         this.later = later;
     }
 
-    /** Takes an error if it is one of these. */
+    /**
+ * Counts an error if it matches the pattern, and returns whether it did. The first match starts a period.
+ */
     boolean take(String error, String line) {
         if (!rule.pattern().matcher(error).find()) {
             return false;
@@ -48,7 +56,9 @@ final class Consolidation {
         return true;
     }
 
-    /** Tells how many there were, if there is more to say than has been said. */
+    /**
+ * Resets the count and logs the summary, unless no error was suppressed.
+ */
     void tell() {
         int times = count.getAndSet(0);
         if (times > (rule.showsFirst() ? 1 : 0)) {

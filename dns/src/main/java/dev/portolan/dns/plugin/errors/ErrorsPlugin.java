@@ -9,14 +9,17 @@ import org.slf4j.Logger;
 
 import java.util.List;
 
-/** Logs one line for every query whose answer says what went wrong, in CoreDNS's words. */
+/**
+ * The {@code errors} plugin. Logs each response that carries an error message, in CoreDNS's format.
+ */
 final class ErrorsPlugin implements Plugin {
     private final List<Consolidation> consolidations;
     private final Logger log;
 
     /**
-     * @param consolidations the first that takes an error keeps it
-     */
+ * Creates the plugin.
+ * @param consolidations the consolidators in order; only the first match counts an error
+ */
     ErrorsPlugin(List<Consolidation> consolidations, Logger log) {
         this.consolidations = List.copyOf(consolidations);
         this.log = log;
@@ -61,7 +64,9 @@ final class ErrorsPlugin implements Plugin {
         }
     }
 
-    /** Tells what has been collected and not been told yet. */
+    /**
+ * Logs all pending summaries.
+ */
     void finish() {
         consolidations.forEach(Consolidation::tell);
     }

@@ -20,8 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code errors [stdout] { stacktrace; consolidate DURATION REGEXP [LEVEL] [show_first] }}: the
- * argument of old changes nothing, and the trace of a plugin that fails is always logged.
+ * Parses the Corefile directive {@code errors [stdout] { stacktrace; consolidate DURATION REGEXP [LEVEL] [show_first] }}. The legacy {@code stdout} argument is ignored. So is {@code stacktrace}, because the stack trace of a failing plugin is always logged.
  */
 public final class ErrorsSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(ErrorsPlugin.class);

@@ -1,4 +1,6 @@
-/** The plugin {@code errors}: logs what went wrong with queries. */
+/**
+ * The {@code errors} plugin, which logs errors that occur while serving queries.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.errors;
 

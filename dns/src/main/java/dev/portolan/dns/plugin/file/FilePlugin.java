@@ -9,17 +9,22 @@ import dev.portolan.dns.zone.ZoneTable;
 
 import java.util.Optional;
 
-/** Answers from zones that are read from master files. */
+/**
+ * The {@code file} plugin. Answers authoritatively from zone files.
+ */
 final class FilePlugin implements Plugin {
     private final ZoneTable<Served> zones;
     private final ZoneChanges changes;
 
-    /** A zone with the way in which its directive wants it served. */
+    /**
+ * A zone file and the responder configured by its directive.
+ */
     record Served(ZoneOfFile source, ZoneReplies replies) {}
 
     /**
-     * @param changes tells of new versions of the zones
-     */
+ * Creates the plugin.
+ * @param changes counts zone reloads, which change the plugin's {@link #version}
+ */
     FilePlugin(ZoneTable<Served> zones, ZoneChanges changes) {
         this.zones = zones;
         this.changes = changes;

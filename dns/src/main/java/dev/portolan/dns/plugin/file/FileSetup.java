@@ -25,13 +25,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * {@code file DBFILE [ZONES...] { reload DURATION; reload_by_mtime; fallthrough [ZONES...] }}, as
- * often as there are files.
+ * Parses the Corefile directive {@code file DBFILE [ZONES...] { reload DURATION; reload_by_mtime; fallthrough [ZONES...] }}, which appears once per zone file.
  */
 public final class FileSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(FileSetup.class);
 
-    /** How often files are looked at when nothing is said. */
+    /**
+ * The default interval between checks for changed zone files.
+ */
     public static final Duration DEFAULT_RELOAD = Duration.ofMinutes(1);
 
     @Override
@@ -53,9 +54,13 @@ public final class FileSetup implements PluginSetup {
         return Optional.of(new FilePlugin(ZoneTable.of(zones), changes));
     }
 
-    /** The zones of one directive, and how often they are read again. */
+    /**
+ * The zones of one directive and their reload interval.
+ */
     private record Sources(List<ZoneOfFile> zones, Duration reload) {
-        /** Secondaries hear of the zones when the server begins, and of each change. */
+        /**
+ * Announces every zone as changed, so that secondaries are notified at startup, and starts the periodic reload.
+ */
         AutoCloseable keepReading(ZoneChanges changes) {
             zones.forEach(zone -> changes.changed(zone.origin()));
             return Repeated.every(reload, "dns-file", () -> zones.forEach(ZoneOfFile::tryToLoad));
@@ -82,7 +87,8 @@ public final class FileSetup implements PluginSetup {
                 }
                 case "reload_by_mtime" -> byTime = true;
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
-                // Aliases are always looked up by this server; CoreDNS still takes the word.
+                // Accepted and ignored, as in CoreDNS: this server always resolves CNAME targets
+                // itself.
                 case "upstream" -> {}
                 default -> throw directive.unknown(line);
             }
@@ -99,7 +105,9 @@ public final class FileSetup implements PluginSetup {
         return new Sources(sources, reload);
     }
 
-    /** A file that is missing may still come, where files are read again. */
+    /**
+ * Loads a zone for the first time. With reloading enabled, a missing file is only a warning, because it may appear later.
+ */
     private static void load(ZoneOfFile source, Token word, boolean isReadAgain) {
         try {
             source.load();

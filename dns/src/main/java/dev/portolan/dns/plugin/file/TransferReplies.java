@@ -16,30 +16,33 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Gives zones, or what has changed in them, to the secondaries that the plugin {@code transfer}
- * lets have them: the same for all plugins that have zones.
- *
- * @param source the plugin's name
+ * Answers AXFR and IXFR queries that the {@code transfer} plugin has authorized. Shared by the zone-based plugins.
+ * @param source the plugin name, for metrics and logs
  */
 public record TransferReplies(String source) {
-    /** Header, question, OPT record and the fixed part of each record, in bytes. */
+    /**
+ * The size of the header, the question without its name, and the OPT record.
+ */
     private static final int AROUND = 12 + 4 + 11;
 
     private static final int RECORD = 10;
 
-    /** More than a TSIG record takes, unless its key has a very long name. */
+    /**
+ * Enough space for a TSIG record, unless the key name is very long.
+ */
     private static final int SIGNATURE = 256;
 
-    /** Whether a query wants a whole zone or its changes. */
+    /**
+ * Returns true for AXFR and IXFR queries.
+ */
     public static boolean isWanted(Query query) {
         return query.type() == RecordType.AXFR || query.type() == RecordType.IXFR;
     }
 
     /**
-     * Whether the client may have a zone. Whole zones are for TCP alone (RFC 5936 §4.2).
-     *
-     * @param origin of the zone that the name lies in
-     */
+ * Returns true if the transfer is authorized, names the zone apex, and is not an AXFR over UDP (RFC 5936 §4.2).
+ * @param origin the apex of the zone that contains the query name
+ */
     public boolean isAllowed(Request request, DomainName origin) {
         return request.metadata().get(Metadata.TRANSFER).isPresent()
                 && request.query().name().equals(origin)
@@ -47,21 +50,24 @@ public record TransferReplies(String source) {
                         || request.query().type() == RecordType.IXFR);
     }
 
-    /** The answer to who may not have it. */
+    /**
+ * Returns the response for a request that {@link #isAllowed} rejects.
+ */
     public Reply refused() {
         return Reply.failure(ResponseCode.REFUSED, ExtendedError.PROHIBITED, source, "");
     }
 
-    /** The answer to who may. */
+    /**
+ * Returns the transfer for a request that {@link #isAllowed} accepts.
+ */
     public Reply reply(Request request, Zone zone) {
-        // Nobody may keep it or put it in another order.
+        // A client-specific response is neither cached nor shuffled.
         return Reply.answer(source, records(request, zone), List.of()).forThisClientOnly();
     }
 
     /**
-     * The SOA record alone for who has this version, or has to come over TCP for what there is (RFC
-     * 1995 §2); what has changed since the client's version; or everything.
-     */
+ * Returns the changes since the client's serial if they are available, otherwise the full zone. Returns only the SOA record if the client is up to date or must retry over TCP (RFC 1995 §2).
+ */
     private static List<ResourceRecord> records(Request request, Zone zone) {
         Query query = request.query();
         boolean isUdp = request.transport() == Transport.UDP;

@@ -15,8 +15,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 
 /**
- * A zone and the file that it is read from. Whatever is wrong with a later version of the file, the
- * last good one is served. One thread loads, many read.
+ * Loads a zone from a file and holds its current version. If a reload fails, the last good version stays in service. Only one thread may load; any thread may read.
  */
 public final class ZoneOfFile {
     private static final Logger log = LoggerFactory.getLogger(ZoneOfFile.class);
@@ -29,8 +28,9 @@ public final class ZoneOfFile {
     private volatile Optional<Zone> zone = Optional.empty();
 
     /**
-     * @param byTime whether a new time of the file makes a new version, instead of a new serial
-     */
+ * Creates a loader without reading the file.
+ * @param byTime whether to detect changes by modification time instead of SOA serial
+ */
     public ZoneOfFile(Path file, DomainName origin, boolean byTime, ZoneChanges changes) {
         this.file = file;
         this.origin = origin;
@@ -51,10 +51,9 @@ public final class ZoneOfFile {
     }
 
     /**
-     * Reads the file if it has a new version.
-     *
-     * @throws IOException with file and line where it cannot be read or understood
-     */
+ * Loads the file if it has changed.
+ * @throws IOException if the file cannot be read or parsed; a parse error names the file and line
+ */
     public void load() throws IOException {
         FileTime time = Files.getLastModifiedTime(file);
         Optional<Zone> before = zone;
@@ -79,7 +78,9 @@ public final class ZoneOfFile {
         changes.changed(origin);
     }
 
-    /** The same; what is wrong is logged. */
+    /**
+ * Calls {@link #load} and logs a failure instead of throwing it.
+ */
     public void tryToLoad() {
         try {
             load();

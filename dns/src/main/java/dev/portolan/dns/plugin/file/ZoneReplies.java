@@ -18,10 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes replies of what a zone says: the same for all plugins that have zones.
- *
- * @param source the plugin's name
- * @param fallthrough zones in which names without records are handed on
+ * Turns zone lookups into responses, and handles fallthrough, out-of-zone CNAME targets and transfers. Shared by the zone-based plugins.
+ * @param source the plugin name, for metrics and logs
+ * @param fallthrough the zones in which names without records go to the next plugin
  */
 public record ZoneReplies(String source, List<DomainName> fallthrough, Rules rules) {
     private static final int QUERY = 0;
@@ -31,12 +30,13 @@ public record ZoneReplies(String source, List<DomainName> fallthrough, Rules rul
     }
 
     /**
-     * @param zone that the question lies in; nothing where it could not be loaded or has expired
-     */
+ * Answers a request from a zone.
+ * @param zone the zone that contains the query name, or empty if it failed to load or has expired
+ */
     public Reply reply(Request request, Optional<Zone> zone, Handler next) {
         Query query = request.query();
         if (query.opcode() != QUERY) {
-            return Reply.failure(ResponseCode.REFUSED, source, "takes no notifications");
+            return Reply.failure(ResponseCode.REFUSED, source, "the zone does not accept NOTIFY messages");
         }
         if (TransferReplies.isWanted(query)) {
             return transfer(request, zone);
@@ -69,7 +69,9 @@ public record ZoneReplies(String source, List<DomainName> fallthrough, Rules rul
         return false;
     }
 
-    /** Appends the answer for the target of an alias, and takes over its NXDOMAIN or SERVFAIL. */
+    /**
+ * Appends the answers for a CNAME's target to a response, and propagates the target's NXDOMAIN or SERVFAIL.
+ */
     public static Reply withTarget(Reply alias, Reply target) {
         List<ResourceRecord> answers = new ArrayList<>(alias.answers());
         answers.addAll(target.answers());

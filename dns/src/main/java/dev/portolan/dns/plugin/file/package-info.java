@@ -1,4 +1,6 @@
-/** The plugin {@code file}: zones from master files; and what all plugins that have zones share. */
+/**
+ * The {@code file} plugin, which serves zone files, and the query and transfer handling that all zone-based plugins share.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.file;
 

@@ -8,12 +8,13 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * A way to an upstream, for one question at a time. Blocking. After an exception it must not be
- * used again: a late answer might be taken for that of the next question.
+ * A blocking connection to an upstream that carries one query at a time. Discard it after an exception, because a late response could be mistaken for the response to the next query.
  */
 interface Connection extends Closeable {
     /**
-     * @throws IOException when there was no answer in time
-     */
+ * Sends a query and waits for the response.
+ * @param source the plugin name to record in the response
+ * @throws IOException if no valid response arrives in time
+ */
     Reply ask(Question question, Duration timeout, String source) throws IOException;
 }

@@ -12,23 +12,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Connections of one kind to one upstream that nobody uses now; the one that was used last is taken
- * first, so that the others can expire. Safe for use by many threads.
+ * The idle connections to one upstream over one transport. The most recently used connection is reused first, so that surplus connections expire. Thread-safe.
  */
 final class ConnectionPool implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ConnectionPool.class);
 
-    private final long expire;
-    private final long maxAge;
+    private final long idleTimeoutNanos;
+    private final long maxAgeNanos;
     private final int maxIdle;
     private final Deque<Pooled> idle = new ArrayDeque<>();
     private boolean closed;
 
     /**
-     * A connection with its times, in {@link System#nanoTime}.
-     *
-     * @param since when it was used last
-     */
+ * A connection with timestamps from {@link System#nanoTime}.
+ */
     record Pooled(Connection connection, long born, long since) {
         static Pooled fresh(Connection connection) {
             long now = System.nanoTime();
@@ -37,17 +34,20 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * @param expire after how long without use a connection is closed
-     * @param maxAge after how long it is closed in any case; zero for never
-     * @param maxIdle how many are kept; 0 for any number
-     */
+ * Creates an empty pool.
+ * @param expire the idle time after which a connection is closed
+ * @param maxAge the maximum lifetime of a connection, or zero for no limit
+ * @param maxIdle the maximum number of idle connections, or 0 for no limit
+ */
     ConnectionPool(Duration expire, Duration maxAge, int maxIdle) {
-        this.expire = expire.toNanos();
-        this.maxAge = maxAge.toNanos();
+        this.idleTimeoutNanos = expire.toNanos();
+        this.maxAgeNanos = maxAge.toNanos();
         this.maxIdle = maxIdle;
     }
 
-    /** One that may still be open; the caller closes it or gives it back. */
+    /**
+ * Takes an idle connection, which the upstream may have closed in the meantime. The caller must release or discard it.
+ */
     Optional<Pooled> take() {
         closeExpired();
         while (true) {
@@ -77,14 +77,15 @@ final class ConnectionPool implements AutoCloseable {
         discard(used);
     }
 
-    /** Closes what has been idle for too long. */
+    /**
+ * Closes connections that have exceeded the idle timeout or the maximum age.
+ */
     void closeExpired() {
         long now = System.nanoTime();
         List<Pooled> expired = new ArrayList<>(0);
         synchronized (idle) {
             while (!idle.isEmpty()
-                    && (now - idle.peekFirst().since() > expire
-                            || isTooOld(idle.peekFirst(), now))) {
+                    && (now - idle.peekFirst().since() > idleTimeoutNanos || isTooOld(idle.peekFirst(), now))) {
                 expired.add(idle.pollFirst());
             }
         }
@@ -92,7 +93,7 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     private boolean isTooOld(Pooled pooled, long now) {
-        return maxAge > 0 && now - pooled.born() > maxAge;
+        return maxAgeNanos > 0 && now - pooled.born() > maxAgeNanos;
     }
 
     static void discard(Pooled pooled) {
@@ -103,7 +104,9 @@ final class ConnectionPool implements AutoCloseable {
         }
     }
 
-    /** Closes what is idle now, and later what is given back. */
+    /**
+ * Closes the idle connections. Connections in use are closed when they are released.
+ */
     @Override
     public void close() {
         List<Pooled> rest;

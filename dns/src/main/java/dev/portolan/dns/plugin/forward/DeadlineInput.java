@@ -8,8 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A socket's input with one deadline for a whole answer. A socket timeout alone starts anew with
- * every byte, so an upstream could hold a query for hours. Not thread-safe.
+ * A socket input stream with one deadline for a whole response. A plain socket timeout restarts with every read, so a slow upstream could hold a query for hours. Not thread-safe.
  */
 final class DeadlineInput extends FilterInputStream {
     private final Socket socket;
@@ -20,7 +19,9 @@ final class DeadlineInput extends FilterInputStream {
         this.socket = socket;
     }
 
-    /** Sets the time that all reads from now on may take together. */
+    /**
+ * Sets the deadline for all subsequent reads to {@code timeout} from now.
+ */
     void expireIn(Duration timeout) throws IOException {
         deadlineNanos = System.nanoTime() + timeout.toNanos();
         socket.setSoTimeout((int) timeout.toMillis());
@@ -41,7 +42,7 @@ final class DeadlineInput extends FilterInputStream {
     private void limitNextRead() throws IOException {
         long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
         if (millis <= 0) {
-            throw new SocketTimeoutException("the answer was not complete in time");
+            throw new SocketTimeoutException("timed out reading the response");
         }
         socket.setSoTimeout((int) millis);
     }

@@ -12,14 +12,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where an upstream is.
- *
- * @param serverName that its certificate must have; empty for its address
+ * The protocol and address of an upstream of the {@code forward} plugin.
+ * @param serverName the name expected in the TLS certificate, or empty to expect the IP address
  */
 record Destination(Protocol protocol, HostPort address, Optional<String> serverName) {
-    /** How an upstream is talked to. */
+    /**
+ * The protocol that an upstream's URL scheme selects.
+ */
     enum Protocol {
-        /** Over UDP and TCP. */
+        /**
+ * Plain DNS over UDP and TCP.
+ */
         DNS(53),
         /** DNS over TLS, RFC 7858. */
         TLS(853),
@@ -40,11 +43,9 @@ record Destination(Protocol protocol, HostPort address, Optional<String> serverN
     private static final Pattern NAMED = Pattern.compile("([^%]+)%([^:\\]]+)(.*)");
 
     /**
-     * Reads a TO of the directive: {@code 192.0.2.1}, {@code tls://192.0.2.1%dns.example:853}, or a
-     * file in the form of resolv.conf with any number of them.
-     *
-     * @throws IllegalArgumentException when it is nothing of the kind
-     */
+ * Parses a TO argument of the directive: {@code 192.0.2.1}, {@code tls://192.0.2.1%dns.example:853}, or the path of a resolv.conf file, which may list several upstreams.
+ * @throws IllegalArgumentException if the argument has none of these forms
+ */
     static List<Destination> parse(String text) {
         int end = text.indexOf("://");
         String rest = end < 0 ? text : text.substring(end + 3);
@@ -54,8 +55,7 @@ record Destination(Protocol protocol, HostPort address, Optional<String> serverN
             case "", "dns" -> ResolvConf.addresses(rest).stream().map(Destination::plain).toList();
             default ->
                     throw new IllegalArgumentException(
-                            "only dns://, tls:// and https:// are available for upstreams, not "
-                                    + text);
+                            "unsupported scheme in upstream " + text + "; use dns://, tls:// or https://");
         };
     }
 
@@ -82,12 +82,16 @@ record Destination(Protocol protocol, HostPort address, Optional<String> serverN
         return new InetSocketAddress(InetAddress.ofLiteral(address.host()), address.port());
     }
 
-    /** The name or address that a certificate is checked for. */
+    /**
+ * Returns the name or address that the upstream's certificate must match.
+ */
     String peer() {
         return serverName.orElse(address.host());
     }
 
-    /** As metrics have it: {@code 192.0.2.1:53}. */
+    /**
+ * Returns the form used in metric labels, such as {@code 192.0.2.1:53}.
+ */
     @Override
     public String toString() {
         return address.toString();

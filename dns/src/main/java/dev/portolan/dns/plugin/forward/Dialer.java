@@ -11,15 +11,15 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Opens connections over TCP, with TLS where the upstream has it.
- *
- * @param source to come from; port 0 for any free one
+ * Opens TCP and TLS connections to upstreams.
+ * @param source the address to bind; port 0 selects an ephemeral port
  */
 record Dialer(InetSocketAddress source, Optional<SSLSocketFactory> tls) {
     /**
-     * @param timeout for the connection, and for each read from then on
-     * @throws IOException also when the upstream's certificate is not that of its name
-     */
+ * Connects to an upstream and, if its protocol needs TLS, completes the handshake.
+ * @param timeout the timeout for connecting and for each later read
+ * @throws IOException if connecting or certificate verification fails
+ */
     Socket dial(Destination upstream, Duration timeout) throws IOException {
         var socket = new Socket();
         try {
@@ -41,7 +41,7 @@ record Dialer(InetSocketAddress source, Optional<SSLSocketFactory> tls) {
                                 .createSocket(
                                         socket, upstream.peer(), upstream.address().port(), true);
         SSLParameters parameters = secured.getSSLParameters();
-        // The rules for names in certificates are those of HTTPS (RFC 8310 §8.1).
+        // DNS over TLS verifies host names as HTTPS does (RFC 8310 §8.1).
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         if (upstream.protocol() == Destination.Protocol.HTTPS) {
             parameters.setApplicationProtocols(new String[] {"http/1.1"});

@@ -20,7 +20,9 @@ import java.util.Set;
 
 import javax.net.ssl.SSLSocketFactory;
 
-/** The lines in the block of one directive, while they are read. */
+/**
+ * Collects the options in the block of one {@code forward} directive, line by line.
+ */
 final class ForwardOptions {
     private final Directive directive;
     private final UpstreamOptions common;
@@ -81,8 +83,9 @@ final class ForwardOptions {
     }
 
     /**
-     * @throws dev.portolan.dns.corefile.CorefileException where lines contradict each other
-     */
+ * Builds the settings from the parsed options.
+ * @throws dev.portolan.dns.corefile.CorefileException if options conflict
+ */
     ForwardSettings settings(ForwardedNames names, List<Destination> upstreams) {
         if (maxAge.isPositive() && maxAge.compareTo(expire) < 0) {
             throw directive.problem("max_age must not be less than expire");
@@ -114,7 +117,7 @@ final class ForwardOptions {
         }
         if (upstream.serverName().isPresent()) {
             throw directive.problem(
-                    "both tls_servername and " + upstream + " itself name the server");
+                    "upstream " + upstream + " has its own TLS server name; remove that name or tls_servername");
         }
         return upstream.named(common.serverName().get());
     }
@@ -126,7 +129,9 @@ final class ForwardOptions {
         return isWanted ? Optional.of(common.tls().sockets()) : Optional.empty();
     }
 
-    /** {@code health_check DURATION [no_rec] [domain NAME]}. */
+    /**
+ * Parses {@code health_check DURATION [no_rec] [domain NAME]}.
+ */
     private void healthCheck(Directive line) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();

@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks upstreams for the names of the first forwarder that covers them, and of the next one where
- * the first says so.
+ * The {@code forward} plugin. Sends a query to the first {@link Forwarder} that covers its name. If the response matches that forwarder's {@code next} or {@code next_on_nodata} option, tries the following one.
  */
 final class ForwardPlugin implements Plugin {
     private final List<Forwarder> forwarders;

@@ -13,13 +13,11 @@ import java.util.Set;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * What the directive says.
- *
- * @param upstreams in the order given
- * @param maxAttempts how often one query is sent at most; 0 for as often as there is time
- * @param maxConcurrent how many queries may be under way; 0 for any number
- * @param failFast whether SERVFAIL is answered when all upstreams are down, instead of asking them
- *     all the same
+ * The options of a {@code forward} directive.
+ * @param upstreams the upstreams in Corefile order
+ * @param maxAttempts the maximum number of attempts per query, or 0 to retry until the deadline
+ * @param maxConcurrent the maximum number of queries in flight, or 0 for no limit
+ * @param failFast whether to answer SERVFAIL without trying an upstream when all are down
  */
 record ForwardSettings(
         ForwardedNames names,
@@ -33,18 +31,17 @@ record ForwardSettings(
         Onward onward) {
 
     /**
-     * How upstreams are talked to.
-     *
-     * @param forceTcp whether over TCP always
-     * @param preferUdp whether over UDP even for clients on TCP
-     * @param readTimeout how long one answer may take
-     * @param expire after how long without use a connection is closed
-     * @param maxAge after how long it is closed in any case; zero for never
-     * @param maxIdle how many are kept for each upstream; 0 for any number
-     * @param source the address that they come from; empty for the one that the kernel chooses
-     * @param tls makes the connections of upstreams with TLS; empty where there is none
-     * @param post whether questions over HTTPS are sent with POST, and not GET
-     */
+ * The transport and connection pool options.
+ * @param forceTcp whether to use TCP even for UDP clients
+ * @param preferUdp whether to try UDP first even for TCP clients
+ * @param readTimeout the time to wait for one response
+ * @param expire the idle time after which a connection is closed
+ * @param maxAge the maximum lifetime of a connection, or zero for no limit
+ * @param maxIdle the maximum number of idle connections per upstream and transport, or 0 for no limit
+ * @param source the local address to bind, or empty to let the kernel choose
+ * @param tls the TLS socket factory, or empty if TLS is not configured
+ * @param post whether DNS over HTTPS uses POST instead of GET
+ */
     record Connecting(
             boolean forceTcp,
             boolean preferUdp,
@@ -57,23 +54,20 @@ record ForwardSettings(
             boolean post) {}
 
     /**
-     * How upstreams that fail are probed.
-     *
-     * @param recursionDesired of the probe
-     * @param name that is asked for
-     * @param maxFails after how many failed probes in a row an upstream counts as down; 0 for
-     *     never, and then there are none
-     */
+ * The options for probing an upstream after a failed query.
+ * @param recursionDesired whether probes set the RD flag
+ * @param name the name whose NS records a probe requests
+ * @param maxFails the number of consecutive failed probes that marks an upstream as down, or 0 to disable probing
+ */
     record HealthCheck(
             Duration interval, boolean recursionDesired, DomainName name, int maxFails) {}
 
     /**
-     * Which answers are not the last word.
-     *
-     * @param failover codes for which the next upstream is asked
-     * @param next codes for which the next directive of the block is asked
-     * @param nextOnNodata whether that is also asked when there is no record
-     */
+ * The responses after which a query is sent to another server.
+ * @param failover the response codes that move on to the next upstream
+ * @param next the response codes that move on to the next {@code forward} directive
+ * @param nextOnNodata whether NODATA also moves on to the next directive
+ */
     record Onward(Set<Integer> failover, Set<Integer> next, boolean nextOnNodata) {
         Onward {
             failover = Set.copyOf(failover);

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** {@code forward FROM TO... { OPTIONS }}, any number of times. */
+/**
+ * Parses the Corefile directive {@code forward FROM TO... { OPTIONS }}, which may appear several times in a server block.
+ */
 public final class ForwardSetup implements PluginSetup {
     @Override
     public String name() {

@@ -25,14 +25,15 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Asks one upstream after another until one answers. When all count as down one is asked all the
- * same: the probes may be wrong, and there is nothing to lose.
+ * Forwards the queries for one zone, trying its healthy upstreams in turn. If all are marked down, it tries a random one unless fail-fast is set, because the health checks may be wrong.
  */
 final class Forwarder {
     private static final Logger log = LoggerFactory.getLogger(Forwarder.class);
     private static final String NAME = "forward";
 
-    /** How long all attempts may take together. */
+    /**
+ * The time after which no further attempt starts.
+ */
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
     private final ForwardSettings settings;
@@ -45,8 +46,9 @@ final class Forwarder {
     private final Counter rejected;
 
     /**
-     * @param tap is told of every question, where there is one
-     */
+ * Creates a forwarder.
+ * @param tap supplies the server block's observer of upstream exchanges, if it has one
+ */
     Forwarder(ForwardSettings settings, Services services, Supplier<Optional<UpstreamTap>> tap) {
         this.settings = settings;
         this.tap = tap;
@@ -63,7 +65,9 @@ final class Forwarder {
         return settings.names().contain(name);
     }
 
-    /** Whether another forwarder is to be asked as well. */
+    /**
+ * Returns true if the response matches the {@code next} or {@code next_on_nodata} option.
+ */
     boolean handsOn(Reply reply) {
         ForwardSettings.Onward onward = settings.onward();
         boolean nothing =
@@ -100,12 +104,14 @@ final class Forwarder {
             }
             healthy = List.of(upstreams.get(random.nextInt(upstreams.size())));
         }
-        return ask(request, order.of(healthy));
+        return tryInOrder(request, order.of(healthy));
     }
 
-    /** Goes round until there is an answer, an end of attempts or of time. */
-    private Reply ask(Request request, List<Upstream> ordered) {
-        Reply last = Reply.failure(ResponseCode.SERVFAIL, NAME, "no upstream was asked");
+    /**
+ * Cycles through the upstreams until one gives an acceptable response, or the attempts or the time run out.
+ */
+    private Reply tryInOrder(Request request, List<Upstream> ordered) {
+        Reply last = Reply.failure(ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
         long start = System.nanoTime();
         int most = settings.maxAttempts();
         for (int attempt = 0;
@@ -156,7 +162,9 @@ final class Forwarder {
         }
     }
 
-    /** Closes connections that nobody uses any more, and all of them at the end. */
+    /**
+ * Starts the thread that closes expired idle connections. Closing the result stops it and closes all upstreams.
+ */
     AutoCloseable start() {
         Thread thread = Thread.ofVirtual().name("dns-forward").start(this::closeExpired);
         return () -> {

@@ -16,8 +16,7 @@ import java.util.Base64;
 import java.util.Locale;
 
 /**
- * DNS over HTTPS (RFC 8484) in HTTP/1.1: one question at a time on a connection that stays open
- * needs nothing of HTTP/2.
+ * A DNS over HTTPS connection (RFC 8484). Uses persistent HTTP/1.1, because one query at a time gains nothing from HTTP/2.
  */
 final class HttpsConnection implements Connection {
     private static final String PATH = "/dns-query";
@@ -34,11 +33,10 @@ final class HttpsConnection implements Connection {
     private final OutputStream output;
 
     /**
-     * Takes over the socket.
-     *
-     * @param host as the upstream is called
-     * @param post whether questions are sent with POST, and not GET
-     */
+ * Takes ownership of a connected socket.
+ * @param host the name or address for the Host header
+ * @param post whether to use POST instead of GET
+ */
     HttpsConnection(Socket socket, String host, boolean post) throws IOException {
         this.socket = socket;
         this.timed = new DeadlineInput(socket);
@@ -84,7 +82,7 @@ final class HttpsConnection implements Connection {
     private byte[] response() throws IOException {
         String status = line();
         if (!status.matches("HTTP/1\\.1 200( .*)?")) {
-            throw new IOException("answered \"" + status + "\"");
+            throw new IOException("unexpected HTTP status \"" + status + "\"");
         }
         int length = -1;
         boolean chunked = false;
@@ -101,7 +99,7 @@ final class HttpsConnection implements Connection {
                 default -> {}
             }
         }
-        throw new IOException("answered with too many headers");
+        throw new IOException("HTTP response has too many headers");
     }
 
     private byte[] chunks() throws IOException {
@@ -110,22 +108,22 @@ final class HttpsConnection implements Connection {
             int length = number(line().split(";", 2)[0].strip(), 16);
             body.writeBytes(body(length));
             if (!line().isEmpty()) {
-                throw new IOException("answered with a broken chunk");
+                throw new IOException("HTTP response has a malformed chunk");
             }
             if (length == 0) {
                 return body.toByteArray();
             }
         }
-        throw new IOException("answered with more than a message");
+        throw new IOException("HTTP response exceeds the maximum DNS message size");
     }
 
     private byte[] body(int length) throws IOException {
         if (length < 0 || length > LARGEST_MESSAGE) {
-            throw new IOException("answered with a body of " + length + " bytes");
+            throw new IOException("HTTP response has a missing or invalid length: " + length + " bytes");
         }
         byte[] body = input.readNBytes(length);
         if (body.length < length) {
-            throw new EOFException("closed in the middle of an answer");
+            throw new EOFException("connection closed inside the HTTP response body");
         }
         return body;
     }
@@ -134,7 +132,7 @@ final class HttpsConnection implements Connection {
         try {
             return Integer.parseUnsignedInt(text, radix);
         } catch (NumberFormatException e) {
-            throw new IOException("answered with \"" + text + "\" for a length", e);
+            throw new IOException("HTTP response has a malformed length \"" + text + "\"", e);
         }
     }
 
@@ -142,10 +140,10 @@ final class HttpsConnection implements Connection {
         var line = new StringBuilder();
         for (int b = input.read(); b != '\n'; b = input.read()) {
             if (b < 0) {
-                throw new EOFException("closed without an answer");
+                throw new EOFException("connection closed before the HTTP response was complete");
             }
             if (line.length() == LONGEST_LINE) {
-                throw new IOException("answered with too long a line");
+                throw new IOException("HTTP response line is too long");
             }
             if (b != '\r') {
                 line.append((char) b);

@@ -11,14 +11,18 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/** Messages with their length before them: over TCP (RFC 7766), plain or with TLS (RFC 7858). */
+/**
+ * A connection that exchanges length-prefixed DNS messages over TCP (RFC 7766) or TLS (RFC 7858).
+ */
 final class StreamConnection implements Connection {
     private final Socket socket;
     private final DeadlineInput timed;
     private final DataInputStream input;
     private final OutputStream output;
 
-    /** Takes over the socket. */
+    /**
+ * Takes ownership of a connected socket.
+ */
     StreamConnection(Socket socket) throws IOException {
         this.socket = socket;
         this.timed = new DeadlineInput(socket);

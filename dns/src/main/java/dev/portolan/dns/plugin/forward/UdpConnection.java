@@ -14,7 +14,9 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 
-/** A UDP socket with a port of its own. */
+/**
+ * A UDP socket connected to one upstream, with its own source port.
+ */
 final class UdpConnection implements Connection {
     private static final int LARGEST = 4096;
 
@@ -26,8 +28,9 @@ final class UdpConnection implements Connection {
     }
 
     /**
-     * @param source to come from; port 0 for any free one
-     */
+ * Opens a socket.
+ * @param source the address to bind; port 0 selects an ephemeral port
+ */
     static UdpConnection open(InetSocketAddress upstream, InetSocketAddress source)
             throws IOException {
         var socket = new DatagramSocket(source);
@@ -40,7 +43,9 @@ final class UdpConnection implements Connection {
         }
     }
 
-    /** Passes over what does not belong to the question: it may be forged. */
+    /**
+ * Sends a query and waits for the response. Ignores datagrams whose header does not match, because they may be spoofed.
+ */
     @Override
     public Reply ask(Question question, Duration timeout, String source) throws IOException {
         socket.send(new DatagramPacket(question.bytes(), question.bytes().length));
@@ -59,7 +64,9 @@ final class UdpConnection implements Connection {
         }
     }
 
-    /** One that ends in the middle is given as cut: the client will ask again over TCP. */
+    /**
+ * Parses the received datagram. An incomplete message becomes an empty response with the TC flag, so that the client retries over TCP.
+ */
     private Reply read(Question question, int length, String source) throws IOException {
         try {
             return question.read(buffer, length, source);

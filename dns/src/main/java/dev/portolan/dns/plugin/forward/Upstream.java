@@ -33,17 +33,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * One name server that is asked. Its connections are used again and again, each for one question at
- * a time; ports are chosen by the kernel and ids at random, so that an answer is hard to forge (RFC
- * 5452). When a question has failed it is probed until it answers. Blocking; safe for use by many
- * threads.
+ * The client for one upstream resolver, with its connection pools, health check and metrics. Ephemeral source ports and random message IDs make responses hard to spoof (RFC 5452). After a failed query, the upstream is probed until it responds.
+ * 
+ * <p>Blocking and thread-safe.
  */
 final class Upstream implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Upstream.class);
     private static final String NAME = "forward";
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** What questions go over. */
+    /**
+ * A transport, with its value for the {@code proto} metric label.
+ */
     private enum Way {
         UDP("udp"),
         TCP("tcp"),
@@ -57,7 +58,9 @@ final class Upstream implements AutoCloseable {
         }
     }
 
-    /** The connections of one way, and how often there was one. */
+    /**
+ * The connection pool of one transport, with its hit and miss counters.
+ */
     private record Connections(ConnectionPool idle, Counter reused, Counter opened) {}
 
     private final Destination destination;
@@ -101,7 +104,9 @@ final class Upstream implements AutoCloseable {
                 registry.counter("coredns_proxy_conn_cache_misses", both));
     }
 
-    /** Itself as a tap is told of it, asked in this way. */
+    /**
+ * Returns the address and effective transport to report to an {@link UpstreamTap}.
+ */
     UpstreamTap.Peer peer(boolean tcp) {
         return new UpstreamTap.Peer(
                 destination.socketAddress(), tcp || destination.protocol().isSecure());
@@ -112,9 +117,10 @@ final class Upstream implements AutoCloseable {
     }
 
     /**
-     * @param tcp whether to ask over TCP; one with TLS or HTTPS is always asked over that
-     * @throws IOException when there was no answer in time
-     */
+ * Sends a query and records its latency.
+ * @param tcp whether to use TCP instead of UDP; ignored for TLS and HTTPS upstreams
+ * @throws IOException if no valid response arrives in time
+ */
     Reply ask(Query query, boolean tcp) throws IOException {
         long start = System.nanoTime();
         Reply reply = exchange(query, tcp, connecting.readTimeout());
@@ -149,7 +155,8 @@ final class Upstream implements AutoCloseable {
             try {
                 return exchange(question, known, idle.get(), timeout);
             } catch (EOFException | SocketException e) {
-                // The upstream may have closed it while nobody looked: that is no failure.
+                // The upstream may have closed the idle connection. Retry without counting a
+                // failure.
                 log.trace("event=dns.forward.closed-by-upstream to={}", destination, e);
             }
         }

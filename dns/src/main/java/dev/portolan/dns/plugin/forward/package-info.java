@@ -1,4 +1,6 @@
-/** The plugin {@code forward}: asks other name servers. */
+/**
+ * The {@code forward} plugin, which proxies queries to upstream resolvers over UDP, TCP, TLS or HTTPS.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.forward;
 

@@ -15,7 +15,9 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 
-/** Puts what a database knows of a client's network into the metadata. */
+/**
+ * The {@code geoip} plugin. Adds the client's location and autonomous system to the request metadata.
+ */
 final class GeoIpPlugin implements Plugin {
     private static final Logger log = LoggerFactory.getLogger(GeoIpPlugin.class);
 
@@ -23,9 +25,9 @@ final class GeoIpPlugin implements Plugin {
     private final boolean usesSubnet;
 
     /**
-     * @param usesSubnet whether the network that a resolver names (RFC 7871) goes before the
-     *     address that the query comes from
-     */
+ * Creates the plugin.
+ * @param usesSubnet whether to prefer the EDNS Client Subnet (RFC 7871) to the query's source address
+ */
     GeoIpPlugin(NetworkDatabase database, boolean usesSubnet) {
         this.database = database;
         this.usesSubnet = usesSubnet;
@@ -41,7 +43,9 @@ final class GeoIpPlugin implements Plugin {
         request.metadata().ask(new Client(request)::value);
     }
 
-    /** One client, looked for when the first label is asked for. */
+    /**
+ * The database record for one request, fetched when the first {@code geoip/} label is read.
+ */
     private final class Client {
         private final Request request;
         private @Nullable Map<?, ?> record;
@@ -83,7 +87,9 @@ final class GeoIpPlugin implements Plugin {
                 .flatMap(GeoIpPlugin::address);
     }
 
-    /** The address is sent without the bytes at its end that mean nothing. */
+    /**
+ * Extracts the address from EDNS Client Subnet data, padding the omitted trailing bytes with zeros.
+ */
     private static Optional<InetAddress> address(byte[] data) {
         int length = data[1] == 1 ? 4 : 16;
         try {

@@ -15,11 +15,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A file in the <a href="https://maxmind.github.io/MaxMind-DB/">MaxMind DB</a> format, mapped into
- * memory. Safe for use by many threads.
+ * A memory-mapped GeoIP database in <a href="https://maxmind.github.io/MaxMind-DB/">MaxMind DB</a> format. Thread-safe.
  */
 final class NetworkDatabase {
-    /** The labels, each with the path to its value in a record. */
+    /**
+ * Maps each metadata label to the path of its value in a database record.
+ */
     private static final Map<String, List<String>> PATHS =
             Map.ofEntries(
                     Map.entry("geoip/city/name", List.of("city", "names", "en")),
@@ -45,8 +46,9 @@ final class NetworkDatabase {
     }
 
     /**
-     * @throws IOException when the file is missing or of another format
-     */
+ * Opens a database.
+ * @throws IOException if the file is missing or not in MaxMind DB format
+ */
     static NetworkDatabase open(Path file) throws IOException {
         return new NetworkDatabase(
                 new Reader(file.toFile(), Reader.FileMode.MEMORY_MAPPED, new CHMCache()));
@@ -57,15 +59,16 @@ final class NetworkDatabase {
     }
 
     /**
-     * What is known of the network of an address; empty where that is nothing.
-     *
-     * @throws IOException when the file is damaged
-     */
+ * Returns the record for an address, or an empty map if there is none.
+ * @throws IOException if the file is corrupt
+ */
     Map<?, ?> find(InetAddress address) throws IOException {
         return Objects.requireNonNullElse(reader.get(address, Map.class), Map.of());
     }
 
-    /** The value of a label; an empty string where the record has none. */
+    /**
+ * Returns a label's value in a record. A missing value is an empty string, or {@code "false"} for a boolean.
+ */
     static String value(Map<?, ?> record, String label) {
         Optional<Object> value = Optional.of(record);
         for (String name : PATHS.getOrDefault(label, List.of())) {
@@ -75,7 +78,9 @@ final class NetworkDatabase {
         return value.map(NetworkDatabase::text).orElse(isTruth ? "false" : "");
     }
 
-    /** Of a list, the parts of all its elements. */
+    /**
+ * Returns a field of a map. For a list, joins that field of all elements with commas.
+ */
     private static Optional<Object> part(Object whole, String name) {
         return switch (whole) {
             case Map<?, ?> map -> Optional.ofNullable(map.get(name));

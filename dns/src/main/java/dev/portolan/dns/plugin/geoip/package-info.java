@@ -1,4 +1,6 @@
-/** The plugin {@code geoip}: where a client is, from a database of networks. */
+/**
+ * The {@code geoip} plugin, which looks up a client's location in a MaxMind database.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.geoip;
 

@@ -32,17 +32,15 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Answers for the GlobalNames of the federation. Until the first catalogue is complete it answers
- * SERVFAIL: an empty zone would be a lie that clients keep.
+ * The {@code globalname} plugin. Answers from the federation's GlobalName and DNSEndpoint objects. Returns SERVFAIL until the first service catalog is complete, because clients would cache the negative answers of an empty zone.
  */
 final class GlobalNamePlugin implements Plugin {
     /**
-     * What the directive says.
-     *
-     * @param nameServers of the zones
-     * @param spill the load from which on a member is left out while others are not, in percent
-     * @param fallthrough the zones in which unknown names are handed on; empty where there are none
-     */
+ * The options of the {@code globalname} directive.
+ * @param nameServers the servers listed in the zones' NS records
+ * @param spill the utilization at which a member cluster is omitted if a less loaded one is available
+ * @param fallthrough the zones in which unknown names go to the next plugin, if configured
+ */
     record Settings(
             List<DomainName> zones,
             List<GlobalZone.NameServer> nameServers,
@@ -90,7 +88,7 @@ final class GlobalNamePlugin implements Plugin {
                     ResponseCode.SERVFAIL,
                     ExtendedError.NOT_READY,
                     name(),
-                    "no catalogue of services yet");
+                    "the service catalog is not loaded yet");
         }
         GlobalZone names = known;
         if (names.catalog() != catalog.get()) {
@@ -121,7 +119,9 @@ final class GlobalNamePlugin implements Plugin {
                 .or(() -> names.answer(query, zone));
     }
 
-    /** Appends the answer for the target of a CNAME. {@link Request#ask} ends a loop. */
+    /**
+ * Appends the answer for the target of a trailing CNAME. The depth limit of {@link Request#ask} ends CNAME loops.
+ */
     private static Reply followed(Reply reply, Request request) {
         int type = request.query().type();
         if (type == RecordType.CNAME
@@ -176,7 +176,9 @@ final class GlobalNamePlugin implements Plugin {
         return name.spec().strategy() == GlobalName.Strategy.Geo ? scoped(reply, request) : reply;
     }
 
-    /** Where the client is, as the plugin {@code geoip} of the block says. */
+    /**
+ * Returns the client's country and continent from the {@code geoip} plugin's metadata. Only the Geo strategy needs them.
+ */
     private GlobalName.Place place(Request request, GlobalName.Spec name) {
         if (name.strategy() != GlobalName.Strategy.Geo) {
             return GlobalName.Place.UNKNOWN;
@@ -184,15 +186,16 @@ final class GlobalNamePlugin implements Plugin {
         Optional<String> country = request.metadata().get(COUNTRY);
         if (country.isEmpty() && !lacksPlaces.getAndSet(true)) {
             log.warn(
-                    "event=dns.globalname.no-places name={} detail=\"the strategy Geo needs the"
-                            + " plugins metadata and geoip in the server block\"",
+                    "event=dns.globalname.geoip-missing name={} detail=\"the Geo strategy needs the metadata and geoip plugins in the server block\"",
                     name.hostname());
         }
         return new GlobalName.Place(
                 country.orElse(""), request.metadata().get(CONTINENT).orElse(""));
     }
 
-    /** A resolver that names its client's network may give the answer to that alone (RFC 7871). */
+    /**
+ * Echoes the EDNS Client Subnet with a scope, so that the resolver caches the response for that subnet only (RFC 7871).
+ */
     private static Reply scoped(Reply reply, Request request) {
         return request.query()
                 .edns()

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code globalname [ZONES...] { ns NAME [ADDRESS...]; spill N; fallthrough [ZONES...] }}. */
+/**
+ * Parses the Corefile directive {@code globalname [ZONES...] { ns NAME [ADDRESS...]; spill PERCENT; fallthrough [ZONES...] }}.
+ */
 public final class GlobalNameSetup implements PluginSetup {
     static final String NAME = "globalname";
 
@@ -56,7 +58,9 @@ public final class GlobalNameSetup implements PluginSetup {
                         input.services()));
     }
 
-    /** {@code ns NAME [ADDRESS...]}. */
+    /**
+ * Parses {@code ns NAME [ADDRESS...]}.
+ */
     private static GlobalZone.NameServer nameServer(Directive line) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();

@@ -22,16 +22,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The lookup of names outside the cluster set at one revision (RFC 1034 §4.3.2). Unlike a {@link
- * dev.portolan.dns.zone.Zone} it parses a name's records on first use, so a tenant's write does not
- * stall the listener with a rebuild. Thread-safe.
+ * The authoritative lookup (RFC 1034 §4.3.2) over the GlobalNames and DNSEndpoints of one catalog revision. Unlike a {@link dev.portolan.dns.zone.Zone} it parses a name's records on first use, so a tenant's write does not stall the listener with a rebuild. Thread-safe.
  */
 final class GlobalZone {
     private static final Logger LOG = LoggerFactory.getLogger(GlobalZone.class);
     private static final long NEGATIVE_TTL = 30;
     private static final long NS_TTL = 3_600;
 
-    /** The most glue records in a reply. */
     private static final int MAX_GLUE = 64;
 
     private final ServiceCatalog catalog;
@@ -39,10 +36,9 @@ final class GlobalZone {
     private final Map<String, List<ResourceRecord>> parsed;
 
     /**
-     * A name server of the zones.
-     *
-     * @param addresses glue: 4 or 16 bytes each
-     */
+ * A name server configured with the {@code ns} option.
+ * @param addresses the glue addresses, 4 or 16 bytes each
+ */
     record NameServer(DomainName name, List<byte[]> addresses) {
         List<ResourceRecord> glue(DomainName owner) {
             return addresses.stream()
@@ -64,7 +60,9 @@ final class GlobalZone {
         this.nameServers = nameServers;
     }
 
-    /** Returns the zone of another catalogue; parsed records are kept if the names are the same. */
+    /**
+ * Returns the zone for a newer catalog. Reuses the parsed records if the published names are unchanged.
+ */
     GlobalZone in(ServiceCatalog next) {
         return next.globalNames().equals(catalog.globalNames())
                 ? new GlobalZone(next, nameServers, parsed)
@@ -75,23 +73,24 @@ final class GlobalZone {
         return catalog;
     }
 
-    /** A name as the catalogue has it. */
+    /**
+ * Converts a name to the catalog's key format: lower case, without the trailing dot.
+ */
     private static String hostname(DomainName name) {
         String text = name.lowerCase();
         return text.substring(0, text.length() - 1);
     }
 
     /**
-     * Returns the referral or DNAME answer of the highest cut above the queried name, if there is
-     * one.
-     */
+ * Walks from the apex to the query name and returns the response for the first delegation or DNAME, if any.
+ */
     Optional<Reply> redirection(Query query, DomainName zone) {
         List<String> labels = query.name().labelsBelow(zone);
         DomainName name = zone;
         for (int left = labels.size(); left >= 0 && exists(name, zone); left--) {
             List<ResourceRecord> records = records(name);
             List<ResourceRecord> servers = ofType(records, RecordType.NS);
-            // The DS records at a cut belong to the parent (RFC 4035 §3.1.4.1).
+            // The DS records at a zone cut belong to the parent (RFC 4035 §3.1.4.1).
             if (!servers.isEmpty()
                     && !name.equals(zone)
                     && (left > 0 || query.type() != RecordType.DS)) {
@@ -128,7 +127,9 @@ final class GlobalZone {
                 : catalog.globalNames().service(hostname(name));
     }
 
-    /** Answers from static records; empty if the name has none, not even by a wildcard. */
+    /**
+ * Answers from static records, including wildcards. Returns empty if the name has neither records nor a GlobalName.
+ */
     Optional<Reply> answer(Query query, DomainName zone) {
         List<ResourceRecord> all = new ArrayList<>(records(source(query.name(), zone)));
         if (query.name().equals(zone)) {
@@ -205,7 +206,9 @@ final class GlobalZone {
         return Reply.negative(GlobalNameSetup.NAME, code, soa(query, zone));
     }
 
-    /** The serial is the revision of the federation's state: the same on every node. */
+    /**
+ * Builds the SOA record. Its serial is the catalog's revision, so all control nodes agree on it.
+ */
     private ResourceRecord soa(Query query, DomainName zone) {
         DomainName apex = query.name().suffixLike(zone);
         return ResourceRecord.soa(

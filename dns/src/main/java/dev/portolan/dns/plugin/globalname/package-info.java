@@ -1,4 +1,6 @@
-/** The plugin {@code globalname}: names outside of the cluster set for exported services. */
+/**
+ * The {@code globalname} plugin, which serves GlobalName and DNSEndpoint objects in zones outside {@code clusterset.local}.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.globalname;
 

@@ -35,8 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Calls of {@code coredns.dns.DnsService/Query}. All go through one event loop, and those to one
- * upstream share its connections. Blocking; safe for use by many threads.
+ * A blocking client for {@code coredns.dns.DnsService/Query}. All calls run on one event loop, and calls to the same upstream share connections. Thread-safe.
  */
 final class GrpcCalls implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GrpcCalls.class);
@@ -50,9 +49,10 @@ final class GrpcCalls implements AutoCloseable {
     private record Client(Vertx vertx, GrpcClient grpc) {}
 
     /**
-     * @param tls how connections are encrypted; empty for plain text
-     * @param connections to each upstream at most
-     */
+ * Creates a client that is not yet started.
+ * @param tls the TLS settings, or empty for plaintext
+ * @param connections the connection limit per upstream
+ */
     GrpcCalls(Optional<ClientTls> tls, int connections) {
         this.connections = connections;
         this.options = new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2);
@@ -66,7 +66,9 @@ final class GrpcCalls implements AutoCloseable {
                 () -> options.setHttp2ClearTextUpgrade(false));
     }
 
-    /** To be done before the first call. */
+    /**
+ * Starts the event loop. Must precede the first query.
+ */
     void start() {
         Vertx vertx =
                 Vertx.vertx(
@@ -85,9 +87,10 @@ final class GrpcCalls implements AutoCloseable {
     }
 
     /**
-     * @return the answer's message; empty where the upstream has nothing of the kind
-     * @throws IOException when there was no answer in time
-     */
+ * Sends a DNS message and waits for the response.
+ * @return the response in wire format, or empty if the gRPC status is NOT_FOUND
+ * @throws IOException if the call fails or times out
+ */
     Optional<byte[]> ask(SocketAddress upstream, byte[] message, Duration timeout)
             throws IOException {
         Client now = client.orElseThrow(() -> new IOException("closed"));
@@ -127,7 +130,9 @@ final class GrpcCalls implements AutoCloseable {
                 .compose(GrpcClientResponse::last);
     }
 
-    /** Calls that are under way fail. */
+    /**
+ * Stops the event loop. Calls in flight fail.
+ */
     @Override
     public void close() throws InterruptedException {
         Optional<Client> last = client;
@@ -141,7 +146,7 @@ final class GrpcCalls implements AutoCloseable {
                         .toCompletableFuture()
                         .get(CLOSE_WAIT.toNanos(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                log.warn("event=dns.grpc.lingers", e);
+                log.warn("event=dns.grpc.close-failed", e);
             }
         }
     }

@@ -15,13 +15,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Asks one upstream after the other until one answers. When all count as down they are asked all
- * the same: the probes may be wrong, and there is nothing to lose.
+ * The {@code grpc} plugin. Tries the healthy upstreams in turn until one responds. If all are marked down, it tries them anyway, because the health checks may be wrong.
  */
 final class GrpcPlugin implements Plugin {
     static final String NAME = "grpc";
 
-    /** How long all attempts may take together, and one of them. */
+    /**
+ * The time limit for all attempts of one query.
+ */
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
     private static final Duration ATTEMPT = Duration.ofSeconds(2);
@@ -41,7 +42,9 @@ final class GrpcPlugin implements Plugin {
                         .toList();
     }
 
-    /** Makes it ready for questions, until the end. */
+    /**
+ * Starts the gRPC client. Closing the result stops the client and the health checks.
+ */
     AutoCloseable start() {
         calls.start();
         return () -> {
@@ -76,7 +79,7 @@ final class GrpcPlugin implements Plugin {
     private Reply ask(Request request) {
         List<GrpcUpstream> healthy =
                 upstreams.stream().filter(upstream -> !upstream.health().isDown()).toList();
-        Reply last = Reply.failure(ResponseCode.SERVFAIL, NAME, "no upstream was asked");
+        Reply last = Reply.failure(ResponseCode.SERVFAIL, NAME, "timed out before any upstream was tried");
         long start = System.nanoTime();
         for (GrpcUpstream upstream : order.of(healthy.isEmpty() ? upstreams : healthy)) {
             Duration left = DEADLINE.minusNanos(System.nanoTime() - start);

@@ -12,14 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the directive says.
- *
- * @param names that are asked for there, by their zones
- * @param fallthrough zones in which the next plugin is asked for a name that no upstream has
- * @param tls how connections are encrypted; empty for plain text
- * @param connections to each upstream at most
- * @param healthInterval between probes of an upstream that has failed
- * @param maxFails after how many failed probes in a row one counts as down; 0 for never
+ * The options of the {@code grpc} directive.
+ * @param names the zones to forward, with their exceptions
+ * @param fallthrough the zones in which NXDOMAIN passes the query to the next plugin
+ * @param tls the TLS settings, or empty for plaintext
+ * @param connections the connection limit per upstream
+ * @param healthInterval the interval between probes of a failed upstream
+ * @param maxFails the number of consecutive failed probes that marks an upstream as down, or 0 to disable probing
  */
 record GrpcSettings(
         List<ForwardedNames> names,
@@ -31,11 +30,10 @@ record GrpcSettings(
         Duration healthInterval,
         int maxFails) {
     /**
-     * Where an upstream is.
-     *
-     * @param label as metrics have it: {@code 192.0.2.1:53}
-     * @param address with the name that its certificate is checked for
-     */
+ * The address of an upstream.
+ * @param label the metric label, such as {@code 192.0.2.1:53}
+ * @param address the socket address; the upstream's certificate must match its host name
+ */
     record Destination(String label, SocketAddress address) {}
 
     GrpcSettings {

@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code grpc FROM TO... { except ZONES...; tls [CERT KEY] [CA]; tls_servername NAME; policy
- * random|round_robin|sequential; fallthrough [ZONES...]; pool_size N; health_check DURATION;
- * max_fails N }}.
+ * Parses the Corefile directive {@code grpc FROM TO... { except ZONES...; tls [CERT KEY] [CA]; tls_servername NAME; policy random|round_robin|sequential; fallthrough [ZONES...]; pool_size N; health_check DURATION; max_fails N }}.
  */
 public final class GrpcSetup implements PluginSetup {
     private static final int MAX_CONNECTIONS = 100;
@@ -44,7 +42,9 @@ public final class GrpcSetup implements PluginSetup {
         return Optional.of(plugin);
     }
 
-    /** The lines of the block, while they are read. */
+    /**
+ * Collects the options in the directive's block, line by line.
+ */
     private static final class Options {
         private final UpstreamOptions common;
         private final SetupInput input;
@@ -104,7 +104,9 @@ public final class GrpcSetup implements PluginSetup {
                     .toList();
         }
 
-        /** Goes by the name that its certificate is to have. */
+        /**
+ * Builds the socket address. If {@code tls_servername} is set, it becomes the host name, against which the certificate is verified.
+ */
         private SocketAddress address(HostPort upstream) {
             String address = upstream.host();
             if (common.serverName().isEmpty()) {

@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** One name server that is asked over gRPC. Blocking; safe for use by many threads. */
+/**
+ * One upstream resolver of the {@code grpc} plugin, with its health check and metrics. Blocking and thread-safe.
+ */
 final class GrpcUpstream implements AutoCloseable {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -62,8 +64,9 @@ final class GrpcUpstream implements AutoCloseable {
     }
 
     /**
-     * @throws IOException when there was no answer in time
-     */
+ * Sends a query and records its metrics.
+ * @throws IOException if no valid response arrives in time
+ */
     Reply ask(Query query, Duration timeout) throws IOException {
         long start = System.nanoTime();
         requests.increment();
@@ -79,7 +82,9 @@ final class GrpcUpstream implements AutoCloseable {
         return reply;
     }
 
-    /** One that says by gRPC that it has nothing of the kind says that the name does not exist. */
+    /**
+ * Sends a query, and maps the gRPC status NOT_FOUND to NXDOMAIN.
+ */
     private Reply exchange(Query query, Duration timeout) throws IOException {
         Question question = Question.of(query, random.nextInt(0x10000));
         Optional<byte[]> answer = calls.ask(destination.address(), question.bytes(), timeout);

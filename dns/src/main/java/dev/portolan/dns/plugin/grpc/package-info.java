@@ -1,4 +1,6 @@
-/** The plugin {@code grpc}: asks other name servers over gRPC. */
+/**
+ * The {@code grpc} plugin, which proxies queries to upstream resolvers over gRPC.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.grpc;
 

@@ -9,7 +9,9 @@ import dev.portolan.dns.plugin.SetupInput;
 import java.util.Optional;
 import java.util.Set;
 
-/** {@code grpc_server { max_streams N; max_connections N }}. */
+/**
+ * Parses the Corefile directive {@code grpc_server { max_streams N; max_connections N }}, which limits {@code grpc://} listeners.
+ */
 public final class GrpcServerSetup implements PluginSetup {
     @Override
     public String name() {

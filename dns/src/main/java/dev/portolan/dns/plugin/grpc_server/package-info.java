@@ -1,4 +1,6 @@
-/** The plugin {@code grpc_server}: limits of DNS over gRPC. */
+/**
+ * The {@code grpc_server} plugin, which sets the limits of DNS over gRPC listeners.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.grpc_server;
 

@@ -9,12 +9,15 @@ import dev.portolan.dns.wire.Reply;
 
 import java.util.List;
 
-/** Changes flags on the way in and on the way out. */
+/**
+ * The {@code header} plugin. Rewrites the header flags of a query before the next plugin sees it, and of the response afterwards.
+ */
 final class HeaderPlugin implements Plugin {
     /**
-     * @param flag of {@link Flags}
-     * @param set whether it is set or cleared
-     */
+ * A change to one flag.
+ * @param flag a constant from {@link Flags}
+ * @param set true to set the flag, false to clear it
+ */
     record Rule(int flag, boolean set) {}
 
     private final List<Rule> queryRules;
@@ -40,7 +43,7 @@ final class HeaderPlugin implements Plugin {
             query = query.with(rule.flag(), rule.set());
         }
         Reply reply = next.handle(request.withQuery(query));
-        // A reply repeats RD as the query had it when it was answered.
+        // The response echoes the RD flag of the rewritten query.
         boolean desired = query.recursionDesired();
         return changed(
                 desired == request.query().recursionDesired()

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** {@code header { query|response set|clear FLAGS... }}. */
+/**
+ * Parses the Corefile directive {@code header { query|response set|clear FLAGS... }}.
+ */
 public final class HeaderSetup implements PluginSetup {
     @Override
     public String name() {

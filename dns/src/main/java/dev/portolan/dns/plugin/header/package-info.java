@@ -1,4 +1,6 @@
-/** The plugin {@code header}: sets and clears flags of queries and replies. */
+/**
+ * The {@code header} plugin, which sets and clears header flags of queries and responses.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.header;
 

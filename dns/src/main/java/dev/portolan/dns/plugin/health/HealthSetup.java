@@ -12,8 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * {@code health [ADDRESS] { lameduck DURATION }}: {@code /health} answers 200 while the process
- * lives.
+ * Parses the Corefile directive {@code health [ADDRESS] { lameduck DURATION }} and registers {@code /health}, which returns 200 while the process runs.
  */
 public final class HealthSetup implements PluginSetup {
     private static final int DEFAULT_PORT = 8080;

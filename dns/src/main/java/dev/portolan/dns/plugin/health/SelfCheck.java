@@ -16,13 +16,17 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
-/** Asks for the page once a second: how long that takes says how busy the process is. */
+/**
+ * Requests this process's own {@code /health} endpoint once a second and records the latency, which rises under overload.
+ */
 final class SelfCheck {
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final int TIMEOUT_MILLIS = 5_000;
 
-    /** From 0.25 ms, each ten times the one before. */
+    /**
+ * Histogram buckets from 0.25 ms to 2.5 s, in powers of ten.
+ */
     private static final Duration[] BUCKETS =
             IntStream.range(0, 5)
                     .mapToObj(i -> Duration.ofNanos(250_000L * (long) Math.pow(10, i)))
@@ -45,12 +49,12 @@ final class SelfCheck {
                                 + page.path());
         this.duration =
                 Timer.builder("coredns_health_request_duration")
-                        .description("How long the process takes to answer its own health page.")
+                        .description("Latency of the process's requests to its own health endpoint.")
                         .serviceLevelObjectives(BUCKETS)
                         .register(registry);
         this.failures =
                 Counter.builder("coredns_health_request_failures")
-                        .description("Times that the health page did not answer its own process.")
+                        .description("Failed requests of the process to its own health endpoint.")
                         .register(registry);
     }
 
@@ -70,7 +74,7 @@ final class SelfCheck {
                 duration.record(Duration.ofNanos(System.nanoTime() - start));
             }
         } catch (InterruptedException e) {
-            log.debug("event=dns.health.check-ended page={}", page);
+            log.debug("event=dns.health.check-ended url={}", page);
         }
     }
 
@@ -84,7 +88,7 @@ final class SelfCheck {
                 return true;
             }
         } catch (IOException e) {
-            log.warn("event=dns.health.unanswered page={} detail={}", page, e.toString());
+            log.warn("event=dns.health.check-failed url={} detail={}", page, e.toString());
             return false;
         }
     }

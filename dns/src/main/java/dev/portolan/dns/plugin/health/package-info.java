@@ -1,4 +1,6 @@
-/** The plugin {@code health}: a page that says that the process lives. */
+/**
+ * The {@code health} plugin, which provides an HTTP liveness endpoint.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.health;
 

@@ -13,14 +13,15 @@ import dev.portolan.dns.wire.ResponseCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Answers A, AAAA and PTR from a file and from lines of the Corefile. */
+/**
+ * The {@code hosts} plugin. Answers A, AAAA and PTR queries from a hosts file and from inline entries in the Corefile.
+ */
 final class HostsPlugin implements Plugin {
     /**
-     * What the directive says.
-     *
-     * @param fallthrough zones in which unknown names are handed on
-     * @param handsOnOtherTypes whether types that a table cannot have are handed on there too
-     */
+ * The options of the {@code hosts} directive.
+ * @param fallthrough the zones in which unknown names go to the next plugin
+ * @param handsOnOtherTypes whether query types other than A, AAAA and PTR also fall through in those zones
+ */
     record Settings(
             List<DomainName> zones,
             int ttl,
@@ -72,7 +73,9 @@ final class HostsPlugin implements Plugin {
         };
     }
 
-    /** There is no SOA to say that a name does not exist, so that is a failure, as in CoreDNS. */
+    /**
+ * Returns the records, NODATA, or the next plugin's response. Without fallthrough an unknown name gets SERVFAIL, as in CoreDNS, because there is no SOA record for an NXDOMAIN response.
+ */
     private Reply answerOrElse(
             List<ResourceRecord> records, HostsTable written, Request request, Handler next) {
         DomainName name = request.query().name();

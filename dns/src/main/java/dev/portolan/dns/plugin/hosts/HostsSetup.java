@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code hosts [FILE [ZONES...]] { LINES; ttl N; no_reverse; reload DURATION; fallthrough
- * [ZONES...]; fallthrough_unsupported }}.
+ * Parses the Corefile directive {@code hosts [FILE [ZONES...]] { LINES; ttl N; no_reverse; reload DURATION; fallthrough [ZONES...]; fallthrough_unsupported }}.
  */
 public final class HostsSetup implements PluginSetup {
     private static final int DEFAULT_TTL = 3600;
@@ -88,7 +87,7 @@ public final class HostsSetup implements PluginSetup {
     private static AutoCloseable measure(WatchedFile<HostsTable> file, MeterRegistry registry) {
         Gauge entries =
                 Gauge.builder("coredns_hosts_entries", file, of -> of.value().size())
-                        .description("Records that the hosts file makes.")
+                        .description("Number of records loaded from the hosts file.")
                         .tag("hostsfile", file.path().toString())
                         .register(registry);
         Gauge time =
@@ -96,7 +95,7 @@ public final class HostsSetup implements PluginSetup {
                                 "coredns_hosts_reload_timestamp",
                                 file,
                                 of -> of.modified().toMillis() / 1e3)
-                        .description("When the hosts file that is in force was written.")
+                        .description("Modification time of the loaded hosts file.")
                         .baseUnit("seconds")
                         .register(registry);
         return () -> {

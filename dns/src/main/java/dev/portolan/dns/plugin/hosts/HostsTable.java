@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What lines of {@code ADDRESS NAME...} say. {@code *.example.org} stands for every name that is
- * one label longer than {@code example.org} and has no line of its own. Immutable.
+ * The parsed {@code ADDRESS NAME...} lines of a hosts file. A wildcard such as {@code *.example.org} matches exactly one label, and exact entries take precedence. Immutable.
  */
 final class HostsTable {
     static final HostsTable EMPTY = new HostsTable();
@@ -27,11 +26,9 @@ final class HostsTable {
     private HostsTable() {}
 
     /**
-     * Lines that begin with something else than an address are left out, as resolvers do, and so
-     * are words that are no names and names outside of the zones.
-     *
-     * @param reverse whether addresses lead back to names
-     */
+ * Parses hosts lines. Skips lines that do not start with an IP address, as resolvers do, and names that are invalid or outside the zones.
+ * @param reverse whether to create PTR entries
+ */
     static HostsTable of(List<String> lines, List<DomainName> zones, boolean reverse) {
         var table = new HostsTable();
         for (String line : lines) {
@@ -76,12 +73,16 @@ final class HostsTable {
         return find(ipv6, name);
     }
 
-    /** The names behind an address, by its name in the reverse tree. */
+    /**
+ * Returns the host names for a name in {@code in-addr.arpa} or {@code ip6.arpa}.
+ */
     List<DomainName> namesOf(DomainName reverse) {
         return names.getOrDefault(reverse, List.of());
     }
 
-    /** How many records it makes. */
+    /**
+ * Returns the total number of A, AAAA and PTR records.
+ */
     int size() {
         return size(ipv4) + size(ipv6) + size(names);
     }

@@ -1,5 +1,5 @@
 /**
- * The plugin {@code hosts}: names from a file like {@code /etc/hosts} and from the Corefile itself.
+ * The {@code hosts} plugin, which serves entries in {@code /etc/hosts} format from a file and from the Corefile.
  */
 @NullMarked
 package dev.portolan.dns.plugin.hosts;

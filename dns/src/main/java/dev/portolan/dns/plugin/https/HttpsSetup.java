@@ -9,7 +9,9 @@ import dev.portolan.dns.plugin.SetupInput;
 import java.util.Optional;
 import java.util.Set;
 
-/** {@code https { max_connections N }}. */
+/**
+ * Parses the Corefile directive {@code https { max_connections N }}, which limits {@code https://} listeners.
+ */
 public final class HttpsSetup implements PluginSetup {
     @Override
     public String name() {

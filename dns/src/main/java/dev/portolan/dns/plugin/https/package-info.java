@@ -1,4 +1,6 @@
-/** The plugin {@code https}: limits of DNS over HTTPS. */
+/**
+ * The {@code https} plugin, which sets the limits of DNS over HTTPS listeners.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.https;
 

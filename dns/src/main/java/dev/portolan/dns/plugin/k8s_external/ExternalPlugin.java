@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Answers for zones that clients outside of the cluster use, from the cluster of the same block.
+ * The {@code k8s_external} plugin. Serves the external addresses of Services, using the index of the {@code kubernetes} plugin in the same server block.
  */
 final class ExternalPlugin implements Plugin {
     private final OutsideNames.Settings settings;
@@ -22,9 +22,10 @@ final class ExternalPlugin implements Plugin {
     private final Supplier<Optional<ServedCluster>> cluster;
 
     /**
-     * @param fallthrough the zones in which unknown names are handed on
-     * @param cluster that the plugin {@code kubernetes} of the block serves, if there is one
-     */
+ * Creates the plugin.
+ * @param fallthrough the zones in which unknown names go to the next plugin
+ * @param cluster supplies the cluster of the {@code kubernetes} plugin, if the server block has one
+ */
     ExternalPlugin(
             OutsideNames.Settings settings,
             Optional<List<DomainName>> fallthrough,
@@ -49,7 +50,7 @@ final class ExternalPlugin implements Plugin {
         Optional<ServedCluster> served = cluster.get();
         if (served.isEmpty()) {
             return Reply.failure(
-                    ResponseCode.SERVFAIL, name(), "the server block has no plugin kubernetes");
+                    ResponseCode.SERVFAIL, name(), "k8s_external requires the kubernetes plugin in the same server block");
         }
         boolean isSynced = served.get().feed().isSynced();
         Reply reply =
@@ -64,7 +65,9 @@ final class ExternalPlugin implements Plugin {
         return isSynced ? reply : reply.withCode(ResponseCode.SERVFAIL);
     }
 
-    /** A load balancer may have a name that is asked of servers elsewhere. */
+    /**
+ * Returns true, because resolving a load balancer's host name may need an upstream query.
+ */
     @Override
     public boolean mayBlock() {
         return true;

@@ -12,7 +12,9 @@ import dev.portolan.dns.wire.DomainName;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code k8s_external [ZONES...] { apex LABEL; ttl N; headless; fallthrough [ZONES...] }}. */
+/**
+ * Parses the Corefile directive {@code k8s_external [ZONES...] { apex LABEL; ttl N; headless; fallthrough [ZONES...] }}.
+ */
 public final class ExternalSetup implements PluginSetup {
     private static final int MAX_TTL = 3600;
 

@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads the properties in the block of {@code kubernetes}, one line after the other. */
+/**
+ * Collects the options in the block of the {@code kubernetes} directive, line by line.
+ */
 final class KubernetesOptions {
     private static final Logger log = LoggerFactory.getLogger(KubernetesOptions.class);
     private static final int MAX_TTL = 3600;
@@ -52,8 +54,9 @@ final class KubernetesOptions {
     }
 
     /**
-     * @param directive that {@code line} is in the block of
-     */
+ * Parses one option.
+ * @param directive the enclosing directive, for error messages
+ */
     void read(Directive directive, Directive line) {
         switch (line.word()) {
             case "multicluster" ->
@@ -88,7 +91,7 @@ final class KubernetesOptions {
             case "endpoint" -> {
                 endpoint = Optional.of(words.getFirst());
                 if (words.size() > 1) {
-                    log.warn("event=dns.kubernetes.endpoints-left-out used={}", words.getFirst());
+                    log.warn("event=dns.kubernetes.extra-endpoints-ignored used={}", words.getFirst());
                 }
             }
             case "tls" -> {
@@ -151,7 +154,9 @@ final class KubernetesOptions {
         };
     }
 
-    /** As in CoreDNS only the first word counts. */
+    /**
+ * Parses {@code ignore empty_service}. Further arguments are ignored, as in CoreDNS.
+ */
     private static boolean ignore(Directive line) {
         if (line.args().isEmpty()) {
             throw line.wrongArguments();
@@ -190,7 +195,9 @@ final class KubernetesOptions {
         return text;
     }
 
-    /** What no line shows alone. */
+    /**
+ * Checks the constraints that involve more than one option.
+ */
     void requireConsistent(Directive directive) {
         if (!namespaces.isEmpty() && !namespaceLabels.isEmpty()) {
             throw directive.problem("namespaces and namespace_labels cannot both be set");
@@ -199,7 +206,7 @@ final class KubernetesOptions {
             throw directive.problem("zonal needs endpoints: it cannot be used with noendpoints");
         }
         if (kubeconfig.isPresent() && endpoint.isPresent()) {
-            log.warn("event=dns.kubernetes.endpoint-left-out reason=kubeconfig");
+            log.warn("event=dns.kubernetes.endpoint-ignored reason=kubeconfig");
         }
         for (DomainName zone : clusterSetZones) {
             if (!zones.contains(zone)) {
@@ -225,7 +232,9 @@ final class KubernetesOptions {
                 fallthrough);
     }
 
-    /** Objects that no answer needs are not asked for. */
+    /**
+ * Returns the watches to start. Kinds that the configuration does not need are not watched.
+ */
     Wanted wanted() {
         List<Kind> kinds = new ArrayList<>();
         kinds.add(new Kind(ResourceType.NAMESPACES, namespaceLabels, true));

@@ -24,15 +24,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers for the zones of a cluster. Until all of its objects have been read once there is
- * SERVFAIL in place of NXDOMAIN, which clients would keep.
+ * The {@code kubernetes} plugin. Answers queries for a cluster's services and pods. Until the initial sync completes, it returns SERVFAIL instead of NXDOMAIN, which clients would cache.
  */
 final class KubernetesPlugin implements Plugin {
     private final ServedCluster cluster;
     private final Rules rules;
     private volatile Known known;
 
-    /** The names of one state of the index. */
+    /**
+ * A responder and the index version that it was built for.
+ */
     private record Known(ClusterIndex index, ClusterNames names) {}
 
     KubernetesPlugin(ServedCluster cluster, Rules rules) {
@@ -90,9 +91,8 @@ final class KubernetesPlugin implements Plugin {
     }
 
     /**
-     * The whole zone, where the plugin {@code transfer} lets the client have it; over UDP there is
-     * room for the SOA record alone (RFC 1995 §2).
-     */
+ * Answers AXFR or IXFR with the full zone if the {@code transfer} plugin has authorized the client. An IXFR over UDP gets only the SOA record (RFC 1995 §2).
+ */
     private Reply transfer(Request request, DomainName zone, ClusterNames names) {
         boolean isUdp = request.transport() == Transport.UDP;
         if (request.metadata().get(Metadata.TRANSFER).isEmpty()
@@ -105,7 +105,7 @@ final class KubernetesPlugin implements Plugin {
             return names.notReady(request.query(), zone);
         }
         List<ResourceRecord> all = names.transfer(zone);
-        // Nobody may keep it or put it in another order.
+        // A client-specific response is neither cached nor shuffled.
         return Reply.answer(name(), isUdp ? List.of(all.getFirst()) : all, List.of())
                 .forThisClientOnly();
     }
@@ -116,7 +116,9 @@ final class KubernetesPlugin implements Plugin {
         request.metadata().ask(facts::value);
     }
 
-    /** A service may be an alias for a name that is asked of servers elsewhere. */
+    /**
+ * Returns true, because resolving an ExternalName service may need an upstream query.
+ */
     @Override
     public boolean mayBlock() {
         return true;
@@ -130,7 +132,9 @@ final class KubernetesPlugin implements Plugin {
                 && !cluster.feed().index().hasAliases();
     }
 
-    /** Two threads that meet a new index may each make the names of it: one of them is kept. */
+    /**
+ * Returns the responder for the current index. Racing threads may each build one, which is harmless.
+ */
     private ClusterNames names() {
         ClusterIndex index = cluster.feed().index();
         Known now = known;

@@ -19,7 +19,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code kubernetes [ZONES...] { … }}; the properties are those of {@link KubernetesOptions}. */
+/**
+ * Sets up the Corefile directive {@code kubernetes [ZONES...] { … }} and its watches. {@link KubernetesOptions} parses the options.
+ */
 public final class KubernetesSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(KubernetesSetup.class);
 
@@ -54,7 +56,9 @@ public final class KubernetesSetup implements PluginSetup {
         return Optional.of(new KubernetesPlugin(cluster, input.rules()));
     }
 
-    /** Waits a little for the cluster, so that a new Corefile begins with all names. */
+    /**
+ * Starts the watches and waits up to the startup timeout for the initial sync, so that a new Corefile starts with a complete index.
+ */
     private static AutoCloseable follow(
             KubernetesSource source,
             KubernetesSource.Wanted wanted,

@@ -17,15 +17,15 @@ import java.time.format.DateTimeParseException;
 import java.util.stream.IntStream;
 
 /**
- * Passes on what is heard of a cluster, and measures how long it takes from a change of the pods of
- * a headless service to the change of its answers. Kubernetes writes the time of the first onto the
- * slices of services with a selector.
+ * Forwards watch events to a {@link ClusterFeed} and measures DNS programming latency: the time from a change to a headless service's pods until DNS reflects it. Kubernetes writes the start time to an annotation on the EndpointSlices of services with a selector.
  */
 final class ProgrammingTimes implements KubernetesSource.Listener {
     private static final String CHANGED = "endpoints.kubernetes.io/last-change-trigger-time";
     private static final String SERVICE = "kubernetes.io/service-name";
 
-    /** From a millisecond on, each twice the one before. */
+    /**
+ * Histogram buckets that start at 1 ms and double.
+ */
     private static final Duration[] BUCKETS =
             IntStream.range(0, 20)
                     .mapToObj(i -> Duration.ofMillis(1L << i))
@@ -40,7 +40,7 @@ final class ProgrammingTimes implements KubernetesSource.Listener {
         this.clock = services.clock();
         this.headless =
                 Timer.builder("coredns_kubernetes_dns_programming_duration")
-                        .description("From a change of endpoints to the change of the answers.")
+                        .description("Time from an endpoint change until DNS responses reflect it.")
                         .tag("service_kind", "headless_with_selector")
                         .serviceLevelObjectives(BUCKETS)
                         .register(services.registry());
@@ -75,7 +75,7 @@ final class ProgrammingTimes implements KubernetesSource.Listener {
         try {
             headless.record(Duration.between(Instant.parse(changed), clock.instant()));
         } catch (DateTimeParseException e) {
-            // Written by somebody else than Kubernetes: nothing to measure.
+            // Kubernetes did not write this malformed annotation, so there is nothing to measure.
             return;
         }
     }

@@ -4,8 +4,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The syntax of label selectors, as {@code kubectl -l} has it. The cluster's API reads them; here a
- * mistake is found before anything is served.
+ * A syntax check for label selectors in {@code kubectl -l} format. The API server evaluates the selectors; this check reports mistakes when the Corefile is loaded.
  */
 final class SelectorText {
     private static final String KEY = "[A-Za-z0-9](?:[A-Za-z0-9_./-]*[A-Za-z0-9])?";
@@ -27,7 +26,9 @@ final class SelectorText {
 
     private SelectorText() {}
 
-    /** The first part that is no requirement. */
+    /**
+ * Returns the first malformed requirement, or empty if the selector is valid.
+ */
     static Optional<String> problem(String selector) {
         return COMMA_OUTSIDE_SETS
                 .splitAsStream(selector)

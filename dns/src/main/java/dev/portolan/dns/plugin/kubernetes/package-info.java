@@ -1,4 +1,6 @@
-/** The plugin {@code kubernetes}: names of the services and pods of one cluster. */
+/**
+ * The {@code kubernetes} plugin, which serves DNS records for the services and pods of one cluster.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.kubernetes;
 

@@ -17,8 +17,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Puts records in another order, CNAMEs first. An answer that was made for this client keeps its
- * order: it is one of preference.
+ * The {@code loadbalance} plugin: shuffles the records of a response and puts CNAMEs first. Client-specific responses are already sorted by preference and stay unchanged.
  */
 final class LoadBalancePlugin implements Plugin {
     private final Optional<Supplier<Weights>> weights;
@@ -26,9 +25,10 @@ final class LoadBalancePlugin implements Plugin {
     private final RandomGenerator random;
 
     /**
-     * @param weights to draw the first address by; empty where all records are shuffled
-     * @param preferred networks whose addresses come first, in this order
-     */
+ * Creates the plugin.
+ * @param weights the weights for choosing the first address, or empty to shuffle uniformly
+ * @param preferred the networks whose addresses come first, in this order
+ */
     LoadBalancePlugin(
             Optional<Supplier<Weights>> weights, List<Cidr> preferred, RandomGenerator random) {
         this.weights = weights;
@@ -41,7 +41,9 @@ final class LoadBalancePlugin implements Plugin {
         return "loadbalance";
     }
 
-    /** Replies for one client keep their order. */
+    /**
+ * Client-specific responses are never reordered, so they remain cacheable.
+ */
     @Override
     public long clientVersion() {
         return 0;
@@ -60,7 +62,9 @@ final class LoadBalancePlugin implements Plugin {
                         ordered(reply.answers()), reply.authority(), ordered(reply.additional()));
     }
 
-    /** Transfers have an order of their own; weights are about addresses alone. */
+    /**
+ * Returns true if responses to this query type are reordered. Record order matters in zone transfers, and weights apply only to addresses.
+ */
     private boolean concerns(int type) {
         return switch (type) {
             case RecordType.AXFR, RecordType.IXFR -> false;

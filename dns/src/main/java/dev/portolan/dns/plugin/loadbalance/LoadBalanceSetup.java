@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** {@code loadbalance [round_robin | weighted FILE] { reload DURATION; prefer NETWORKS... }}. */
+/**
+ * Parses the Corefile directive {@code loadbalance [round_robin | weighted FILE] { reload DURATION; prefer NETWORKS... }}.
+ */
 public final class LoadBalanceSetup implements PluginSetup {
     private static final Duration RELOAD = Duration.ofSeconds(30);
 
@@ -33,7 +35,7 @@ public final class LoadBalanceSetup implements PluginSetup {
             switch (line.word()) {
                 case "reload" -> {
                     if (!weighted) {
-                        throw line.problem("reload is for the policy weighted");
+                        throw line.problem("reload requires the weighted policy");
                     }
                     if (line.args().size() > 1) {
                         throw line.problem("unexpected argument");

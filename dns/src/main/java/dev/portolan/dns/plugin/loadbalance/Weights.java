@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** How likely each address of a name is to come first, from 1 to 255. Immutable. */
+/**
+ * The weight file of {@code loadbalance weighted}. A weight from 1 to 255 sets the relative chance that an address comes first. Immutable.
+ */
 final class Weights {
     static final Weights EQUAL = new Weights(Map.of());
 
@@ -26,10 +28,9 @@ final class Weights {
     }
 
     /**
-     * Reads lines of one name, each followed by lines of {@code ADDRESS WEIGHT}.
-     *
-     * @throws IllegalArgumentException saying which line makes no sense
-     */
+ * Parses a file in which each line with a domain name is followed by {@code ADDRESS WEIGHT} lines.
+ * @throws IllegalArgumentException if a line is invalid
+ */
     static Weights parse(List<String> lines) {
         Map<DomainName, Map<ByteBuffer, Integer>> byName = new HashMap<>();
         Map<ByteBuffer, Integer> current = null;
@@ -46,7 +47,7 @@ final class Weights {
                 current.put(ByteBuffer.wrap(address.get()), weight(words[1]));
             } else {
                 throw new IllegalArgumentException(
-                        "\"" + line + "\" is neither a name nor, below one, ADDRESS WEIGHT");
+                        "invalid line \"" + line + "\": expected a domain name, or ADDRESS WEIGHT after one");
             }
         }
         return new Weights(byName);
@@ -59,7 +60,7 @@ final class Weights {
                 return weight;
             }
         }
-        throw new IllegalArgumentException("\"" + text + "\" is no weight from 1 to " + MOST);
+        throw new IllegalArgumentException("invalid weight \"" + text + "\": expected 1 to " + MOST);
     }
 
     int of(ResourceRecord address) {
@@ -72,10 +73,9 @@ final class Weights {
     }
 
     /**
-     * The index of the address that a number stands for.
-     *
-     * @param drawn from 0 to less than {@link #sum}; the heaviest address has the first numbers
-     */
+ * Returns the index of the address that a random value selects.
+ * @param drawn a value from 0 to {@link #sum}, exclusive; the lowest values select the heaviest address
+ */
     int choose(List<ResourceRecord> addresses, int drawn) {
         List<Integer> heaviestFirst =
                 IntStream.range(0, addresses.size())

@@ -1,4 +1,6 @@
-/** The plugin {@code loadbalance}: shuffles addresses. */
+/**
+ * The {@code loadbalance} plugin, which randomizes the order of A, AAAA and MX records.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.loadbalance;
 

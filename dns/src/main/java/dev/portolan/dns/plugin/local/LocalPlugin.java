@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers for {@code localhost}, names below it, and the reverse zones of addresses that mean this
- * machine or none (RFC 6303, RFC 6761), and for names that begin with {@code localhost}: a search
- * list has made them.
+ * The {@code local} plugin: serves the {@code localhost} zone and the reverse zones of 0/8, 127/8 and 255/8 (RFC 6303, RFC 6761). Optionally also answers names whose first label is {@code localhost}, which search lists produce.
  */
 final class LocalPlugin implements Plugin {
     private static final long TTL = 604_800;
@@ -54,13 +52,14 @@ final class LocalPlugin implements Plugin {
     private final Counter prefixed;
 
     /**
-     * @param answersPrefix whether {@code localhost.example.org} is this machine
-     */
+ * Creates the plugin.
+ * @param answersPrefix whether names such as {@code localhost.example.org} resolve to the loopback address
+ */
     LocalPlugin(boolean answersPrefix, MeterRegistry registry) {
         this.answersPrefix = answersPrefix;
         this.prefixed =
                 Counter.builder("coredns_local_localhost_requests")
-                        .description("Queries for localhost with a domain behind it.")
+                        .description("Queries for localhost.<domain>.")
                         .register(registry);
     }
 
@@ -118,7 +117,9 @@ final class LocalPlugin implements Plugin {
                 zone);
     }
 
-    /** One record, or that there is none in {@code zone}. */
+    /**
+ * Returns a response with the record, or NODATA with the zone's SOA if there is none.
+ */
     private Reply answer(Optional<ResourceRecord> record, DomainName zone) {
         return Reply.bare(ResponseCode.NOERROR, 0, name(), "")
                 .withSections(

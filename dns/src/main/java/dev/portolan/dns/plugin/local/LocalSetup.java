@@ -7,7 +7,9 @@ import dev.portolan.dns.plugin.SetupInput;
 
 import java.util.Optional;
 
-/** {@code local { localhost_prefix on|off }}. */
+/**
+ * Parses the Corefile directive {@code local { localhost_prefix on|off }}.
+ */
 public final class LocalSetup implements PluginSetup {
     @Override
     public String name() {

@@ -1,4 +1,6 @@
-/** The plugin {@code local}: answers questions about this machine that should not leave it. */
+/**
+ * The {@code local} plugin, which answers queries for localhost so that they are never forwarded.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.local;
 

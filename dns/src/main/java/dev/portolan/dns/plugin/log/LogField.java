@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What a format may name of a query and its reply. Names that begin with > ignore case. */
+/**
+ * The placeholders of a query log format. Names that start with {@code >} are case-insensitive.
+ */
 public enum LogField {
     TYPE("type"),
     NAME("name"),
@@ -53,7 +55,9 @@ public enum LogField {
                 BY_NAME.get(name.startsWith(">") ? name.toLowerCase(Locale.ROOT) : name));
     }
 
-    /** As a format has it. */
+    /**
+ * Returns the placeholder with its braces.
+ */
     @Override
     public String toString() {
         return "{" + word + "}";

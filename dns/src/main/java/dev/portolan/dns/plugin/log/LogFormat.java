@@ -7,16 +7,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A line of the log with places to fill in: {@code {name}} for a field of the query or its reply,
- * {@code {/label}} for what plugins know of it. Immutable.
- *
- * @param parts none of which is a text that follows another
+ * The parsed format of a query log line. {@code {name}} inserts a field of the query or response, and {@code {/label}} inserts query metadata. Immutable.
+ * @param parts the literals and placeholders, with adjacent literals merged
  */
 public record LogFormat(List<Part> parts) {
-    /** What stands where there is nothing to say. */
+    /**
+ * Printed for missing or empty metadata.
+ */
     static final String NOTHING = "-";
 
-    /** CoreDNS's own. */
+    /**
+ * The default format of CoreDNS.
+ */
     static final String COMMON =
             "{remote}:{port} - {>id} \"{type} {class} {name} {proto} {size} {>do} {>bufsize}\""
                     + " {rcode} {>rflags} {rsize} {duration}";
@@ -27,18 +29,26 @@ public record LogFormat(List<Part> parts) {
         parts = List.copyOf(parts);
     }
 
-    /** A piece of a format. */
+    /**
+ * A literal or a placeholder.
+ */
     public sealed interface Part {
-        /** Text as it is. */
+        /**
+ * Literal text.
+ */
         record Text(String text) implements Part {}
 
         record Field(LogField field) implements Part {}
 
-        /** What a plugin has noted under a label. */
+        /**
+ * A placeholder for the metadata that a plugin stored under a label.
+ */
         record Known(String label) implements Part {}
     }
 
-    /** Reads a format; a word in braces that is no field stays as it is. */
+    /**
+ * Parses a format. Unknown placeholders are treated as literal text.
+ */
     public static LogFormat parse(String format) {
         String rest = format.replace("{common}", COMMON).replace("{combined}", COMBINED);
         List<Part> parts = new ArrayList<>();

@@ -11,11 +11,15 @@ import org.slf4j.LoggerFactory;
 import java.util.List;
 import java.util.Set;
 
-/** Logs one line for every query, by the first rule for its name. */
+/**
+ * The {@code log} plugin: logs one line per query, using the first rule whose zone contains the query name.
+ */
 final class LogPlugin implements Plugin {
     private static final Logger log = LoggerFactory.getLogger(LogPlugin.class);
 
-    /** Kinds of replies. */
+    /**
+ * The response classes that the {@code class} option can select.
+ */
     enum ReplyClass {
         SUCCESS,
         DENIAL,
@@ -24,9 +28,9 @@ final class LogPlugin implements Plugin {
     }
 
     /**
-     * @param zone that names must be in
-     * @param classes of replies that are logged
-     */
+ * The logging configuration of one zone.
+ * @param classes the response classes to log
+ */
     record Rule(DomainName zone, LogFormat format, Set<ReplyClass> classes) {
         Rule {
             classes = Set.copyOf(classes);

@@ -17,7 +17,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** {@code log [ZONES...] [FORMAT] { class CLASSES... }}. */
+/**
+ * Parses the Corefile directive {@code log [ZONES...] [FORMAT] { class CLASSES... }}.
+ */
 public final class LogSetup implements PluginSetup {
     @Override
     public String name() {

@@ -1,4 +1,6 @@
-/** The plugin {@code log}: logs queries. */
+/**
+ * The {@code log} plugin, which writes the query log.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.log;
 

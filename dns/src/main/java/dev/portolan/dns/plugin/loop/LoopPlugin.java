@@ -20,8 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Asks the rest of the chain for a name that nobody else can know. When that question comes back
- * again and again, queries run in a circle.
+ * The {@code loop} plugin: sends a probe query for a random name down the plugin chain at startup. If the probe comes back to this server more than twice, there is a forwarding loop.
  */
 final class LoopPlugin implements Plugin {
     private static final Logger log = LoggerFactory.getLogger(LoopPlugin.class);
@@ -36,12 +35,13 @@ final class LoopPlugin implements Plugin {
     private final AtomicInteger seen = new AtomicInteger();
     private volatile boolean over;
     private volatile Handler rest =
-            request -> Reply.failure(ResponseCode.SERVFAIL, "loop", "not in a chain");
+            request -> Reply.failure(ResponseCode.SERVFAIL, "loop", "the plugin chain is not initialized");
 
     /**
-     * @param name that is asked for
-     * @param pause between two attempts to reach an upstream
-     */
+ * Creates the plugin.
+ * @param name the random name to query
+ * @param pause the delay between attempts to reach an upstream
+ */
     LoopPlugin(DomainName zone, DomainName name, Duration pause) {
         this.zone = zone;
         this.probe = Query.of(name, RecordType.HINFO);
@@ -58,7 +58,9 @@ final class LoopPlugin implements Plugin {
         rest = next;
     }
 
-    /** Whether the question has come back too often. It stays so. */
+    /**
+ * Returns true once a loop has been detected. The state is never reset.
+ */
     boolean isLooping() {
         return seen.get() > TOLERATED;
     }
@@ -80,11 +82,13 @@ final class LoopPlugin implements Plugin {
                     zone);
         }
         return times > TOLERATED
-                ? Reply.failure(ResponseCode.REFUSED, name(), "queries run in a circle")
+                ? Reply.failure(ResponseCode.REFUSED, name(), "forwarding loop detected")
                 : next.handle(request);
     }
 
-    /** Begins to ask; ends by itself, or when closed. */
+    /**
+ * Starts probing in the background. Closing the result cancels the remaining attempts.
+ */
     AutoCloseable start() {
         Thread thread = Thread.ofVirtual().name("dns-loop").start(this::ask);
         return thread::interrupt;

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** {@code loop}. */
+/**
+ * Parses the Corefile directive {@code loop}. A server block with a forwarding loop refuses queries and reports not ready; unlike in CoreDNS, the process keeps running.
+ */
 public final class LoopSetup implements PluginSetup {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 

@@ -1,5 +1,5 @@
 /**
- * The plugin {@code loop}: finds out whether queries come back to the server that forwards them.
+ * The {@code loop} plugin, which detects forwarding loops.
  */
 @NullMarked
 package dev.portolan.dns.plugin.loop;

@@ -7,7 +7,9 @@ import dev.portolan.dns.plugin.SetupInput;
 
 import java.util.Optional;
 
-/** {@code metadata [ZONES...]}. */
+/**
+ * Parses the Corefile directive {@code metadata [ZONES...]}, which enables query metadata for these zones.
+ */
 public final class MetadataSetup implements PluginSetup {
     @Override
     public String name() {

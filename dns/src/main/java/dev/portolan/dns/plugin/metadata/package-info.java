@@ -1,4 +1,6 @@
-/** The plugin {@code metadata}: has plugins say what they know of a query. */
+/**
+ * The {@code metadata} plugin, which lets other plugins attach labeled values to a query.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.metadata;
 

@@ -11,7 +11,9 @@ import dev.portolan.dns.wire.Reply;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code minimal}: answers without authority and additional records. */
+/**
+ * Sets up the {@code minimal} plugin, which strips the authority and additional sections from positive responses.
+ */
 public final class MinimalSetup implements PluginSetup {
     @Override
     public String name() {

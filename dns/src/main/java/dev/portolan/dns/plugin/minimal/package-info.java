@@ -1,4 +1,6 @@
-/** The plugin {@code minimal}: leaves out of answers what was not asked for. */
+/**
+ * The {@code minimal} plugin, which strips the authority and additional sections from positive responses.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.minimal;
 

@@ -7,7 +7,9 @@ import dev.portolan.dns.plugin.SetupInput;
 
 import java.util.Optional;
 
-/** {@code multisocket [N]}. */
+/**
+ * Parses the Corefile directive {@code multisocket [N]}, which sets the number of UDP sockets per address. The default is one per CPU.
+ */
 public final class MultisocketSetup implements PluginSetup {
     private static final int MOST = 1024;
 

@@ -1,4 +1,6 @@
-/** The plugin {@code multisocket}: spreads clients over several sockets. */
+/**
+ * The {@code multisocket} plugin, which spreads clients over several UDP sockets on one address.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.multisocket;
 

@@ -14,7 +14,9 @@ import dev.portolan.dns.wire.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** {@code nsid [DATA...]}: the name server identifier for those who ask for it (RFC 5001). */
+/**
+ * Sets up {@code nsid [DATA...]}, which adds the name server identifier to a response if the query requests it (RFC 5001).
+ */
 public final class NsidSetup implements PluginSetup {
     @Override
     public String name() {

@@ -1,4 +1,6 @@
-/** The plugin {@code nsid}: tells clients which of several servers has answered. */
+/**
+ * The {@code nsid} plugin, which identifies the responding server (RFC 5001).
+ */
 @NullMarked
 package dev.portolan.dns.plugin.nsid;
 

@@ -12,11 +12,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How it is said in a zone of the cluster set that there is something, nothing, or no knowing.
- *
- * @param source the plugin's name
- * @param ttl of records, in seconds
- * @param revision of the catalogue, which is the zone's serial
+ * Builds the positive, negative and SERVFAIL responses of a cluster set zone.
+ * @param revision the catalog revision, used as the SOA serial
  */
 record CatalogReplies(String source, int ttl, Revision revision) {
     private static final long MAX_NEGATIVE_TTL = 300;
@@ -26,7 +23,7 @@ record CatalogReplies(String source, int ttl, Revision revision) {
                         ResponseCode.SERVFAIL,
                         ExtendedError.NOT_READY,
                         source,
-                        "no catalogue of services yet")
+                        "the service catalog is not loaded yet")
                 .withSections(List.of(), List.of(soa(query, zone)), List.of());
     }
 
@@ -51,7 +48,9 @@ record CatalogReplies(String source, int ttl, Revision revision) {
         return Reply.negative(source, ResponseCode.NXDOMAIN, soa(query, zone)).forThisClientOnly();
     }
 
-    /** The serial is the catalogue's revision: the same on every node, and never going back. */
+    /**
+ * Returns the zone's SOA record. The serial is the catalog revision, so it is the same on every node and never decreases.
+ */
     ResourceRecord soa(Query query, DomainName zone) {
         DomainName owner = query.name().suffixLike(zone);
         long recordTtl = Math.min(ttl, MAX_NEGATIVE_TTL);

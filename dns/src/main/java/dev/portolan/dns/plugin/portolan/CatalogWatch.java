@@ -10,8 +10,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Says that zones have changed when there is a new catalogue, at most once a second: for
- * secondaries.
+ * Polls the catalog revision once per second and reports the zones as changed when it advances, so that secondaries receive a NOTIFY.
  */
 final class CatalogWatch {
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -27,7 +26,9 @@ final class CatalogWatch {
         this.changes = changes;
     }
 
-    /** Watches until it is closed. */
+    /**
+ * Starts polling until the result is closed.
+ */
     static AutoCloseable start(CatalogSource source, List<DomainName> zones, ZoneChanges changes) {
         return Repeated.every(
                 PAUSE, "dns-catalog-watch", new CatalogWatch(source, zones, changes)::look);

@@ -24,27 +24,30 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The names of the cluster set at one revision (KEP-1645, <i>specification.md</i> 1.0.0, with the
- * answers that CoreDNS gives where it is silent). A pure function of the catalogue, but for the
- * turns of questions while a member has just begun to serve; what it has worked out of a service is
- * kept until that changes.
- *
+ * Answers queries in a cluster set zone from one revision of the service catalog. Follows the DNS specification of KEP-1645 (version 1.0.0), and CoreDNS where that is silent.
+ * 
+ * <p>An answer depends only on the catalog and the client's location, except during slow start and with {@code policy room}. Then each query draws a random <i>turn</i> from 0 to 9, which splits traffic between member clusters. The records of a service are cached until it changes.
+ * 
  * <pre>
- * dns-version.ZONE                        TXT
- * SERVICE.NAMESPACE.svc.ZONE              A, AAAA, SRV
+ * dns-version.ZONE                            TXT
+ * SERVICE.NAMESPACE.svc.ZONE                  A, AAAA, SRV
  * _PORT._PROTOCOL.SERVICE.NAMESPACE.svc.ZONE  SRV
  * HOSTNAME.CLUSTER.SERVICE.NAMESPACE.svc.ZONE A, AAAA, SRV
- * CLUSTER.SERVICE.NAMESPACE.svc.ZONE      A, AAAA, SRV, with {@link Schema#LIGHTHOUSE}
- * _why.SERVICE.NAMESPACE.svc.ZONE         TXT, where that is wanted
+ * CLUSTER.SERVICE.NAMESPACE.svc.ZONE          A, AAAA, SRV, with "schema lighthouse"
+ * _why.SERVICE.NAMESPACE.svc.ZONE             TXT, with "why"
  * </pre>
  */
 final class ClusterSetNames {
     private static final int LIGHTHOUSE_WEIGHT = 50;
 
-    /** The bound on endpoints times ports; three times what fits into a message. */
+    /**
+ * The limit on endpoints times ports, three times as many records as fit into a message.
+ */
     private static final int MAX_SRV_RECORDS = 10_000;
 
-    /** Every other one is refused, as by Lighthouse itself. */
+    /**
+ * The query types that Submariner's Lighthouse supports. All others get NOTIMP.
+ */
     private static final Set<Integer> LIGHTHOUSE_TYPES =
             Set.of(RecordType.A, RecordType.AAAA, RecordType.SRV);
 
@@ -77,7 +80,9 @@ final class ClusterSetNames {
         this.recent = recent;
     }
 
-    /** The names of another catalogue. */
+    /**
+ * Returns a resolver for another catalog. The record cache is reused if both catalogs come from the same watch and have the same member cluster state.
+ */
     ClusterSetNames in(ServiceCatalog next) {
         return new ClusterSetNames(
                 settings,
@@ -99,17 +104,17 @@ final class ClusterSetNames {
         return catalog;
     }
 
-    /** Whether answers are drawn by lot, in part. */
+    /**
+ * Returns true if answers depend on a random draw, and therefore must not be cached.
+ */
     boolean takesTurns() {
         return catalog.isAnybodyStarting() || settings.choice().policy().takesTurns();
     }
 
     /**
-     * Says for whom and for how long an answer holds that was made for a client. That there is no
-     * such service holds while others come and go; the serial beside it may then be an older one.
-     *
-     * @param isStale whether the answer names the revision, as one that may be out of date
-     */
+ * Returns the conditions under which the response cache may reuse a response. An NXDOMAIN stays valid while unrelated services change, so its SOA serial may lag.
+ * @param isStale whether the response is marked as stale; such a response quotes the revision, so any change invalidates it
+ */
     Holding holding(
             Query query,
             DomainName zone,
@@ -124,8 +129,10 @@ final class ClusterSetNames {
         return new Holding(plugin, recent, part, catalog.revision().value(), isStale, client);
     }
 
-    /** Whether what an answer is made of is as it was. */
-    @SuppressWarnings("ReferenceEquality") // another run of changes is another one
+    /**
+ * Returns true if the catalog data behind a cached response has not changed.
+ */
+    @SuppressWarnings("ReferenceEquality") // a new cache instance invalidates all responses
     boolean isStill(Holding answer) {
         return answer.run() == recent
                 && (answer.part() == Holding.ALL
@@ -156,11 +163,9 @@ final class ClusterSetNames {
     }
 
     /**
-     * Whether there are names below {@code _PROTOCOL.SERVICE.NAMESPACE.svc} or {@code
-     * CLUSTER.SERVICE.NAMESPACE.svc}.
-     *
-     * @param labels these four, in lower case
-     */
+ * Returns true if names exist below {@code _PROTOCOL.SERVICE.NAMESPACE.svc} or {@code CLUSTER.SERVICE.NAMESPACE.svc}.
+ * @param labels the four labels, in lower case
+ */
     boolean isAboveOthers(List<String> labels) {
         if (!labels.getLast().equals("svc")) {
             return false;
@@ -182,7 +187,9 @@ final class ClusterSetNames {
                 .isPresent();
     }
 
-    /** A line for each member that exports a service, in the order in which this client is sent. */
+    /**
+ * Answers a {@code _why} query with one TXT record per exporting member cluster, in order of preference for this client.
+ */
     private Reply reasons(
             Query query, DomainName zone, List<String> labels, ClientLocation client) {
         Optional<ImportedService> service =
@@ -268,7 +275,9 @@ final class ClusterSetNames {
         };
     }
 
-    /** For Lighthouse every port has a name, and those that there are have records. */
+    /**
+ * Narrows the records to one port. With the Lighthouse schema, an unknown port yields NODATA instead of NXDOMAIN.
+ */
     private ServiceRecords behind(Selection.Port port, ServiceRecords records) {
         ServiceRecords part = records.withPort(port.name(), port.protocol());
         return settings.schema() == Schema.LIGHTHOUSE && records.exists() ? part.existing() : part;
@@ -298,9 +307,8 @@ final class ClusterSetNames {
     }
 
     /**
-     * One record for each different target and port, those of nearer members with a lower priority,
-     * all of equal weight; the targets' addresses beside them.
-     */
+ * Answers with one SRV record per distinct target and port. Nearer member clusters get a lower priority value, and all weights are equal. The targets' addresses go into the additional section.
+ */
     private Reply services(Query query, DomainName zone, ServiceRecords records) {
         DomainName service =
                 DomainName.below(

@@ -15,9 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Gives secondaries the zones of the cluster set, to each as clients at its own place see them. A
- * version is made when one is asked for, and kept: who has it gets what has changed alone the next
- * time. Safe for use by many threads.
+ * Serves AXFR and IXFR for cluster set zones. Each secondary receives the zone as clients at its location see it. Versions are built on demand and retained, so that the next transfer can be incremental. Thread-safe.
  */
 final class ClusterSetTransfers {
     private final TransferReplies replies;
@@ -34,7 +32,7 @@ final class ClusterSetTransfers {
             return replies.refused();
         }
         if (request.transport() == Transport.UDP) {
-            // To make a whole zone takes longer than others who ask over UDP may wait.
+            // Building the zone would stall other UDP queries, so answer with the SOA only.
             return names.answer(request.query().about(zone, RecordType.SOA), zone, client);
         }
         return replies.reply(

@@ -27,12 +27,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A zone of the cluster set as a whole: what clients at one place are answered for every name in
- * it. Reasons ({@code _why}) are not among it.
+ * Builds a complete cluster set zone for a zone transfer, by resolving every name for one client location. The {@code _why} records are excluded.
  */
 record ClusterSetZone(
         ClusterSetNames names, DomainName zone, ClientLocation client, int maxRecordsPerNamespace) {
-    /** Records multiply endpoints by ports, and a transfer holds all of them in memory. */
+    /**
+ * The record count grows with endpoints times ports, and a transfer holds all records in memory.
+ */
     private static final int MAX_RECORDS_PER_NAMESPACE = 500_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSetZone.class);
@@ -61,9 +62,8 @@ record ClusterSetZone(
     }
 
     /**
-     * A service with too long names or too many records is left out, so that the others are
-     * transferred.
-     */
+ * Adds a service, or omits it if its names are too long or it has too many records, so that the other services are still transferred.
+ */
     private void addOrOmit(ImportedService service, List<ResourceRecord> records) {
         int before = records.size();
         try {

@@ -6,12 +6,11 @@ import dev.portolan.dns.wire.Reply;
 import java.net.InetAddress;
 
 /**
- * An answer holds as long as what it is made of is the same, for all clients at one place.
- *
- * @param run of changes that its catalogue is from
- * @param part of all names that its service is in, or {@link #ALL}
- * @param revision of the catalogue
- * @param isStale whether the answer says that it may be out of date
+ * The conditions for reusing a cached cluster set response: the client is at the same location, and the catalog data behind the response is unchanged.
+ * @param run the record cache at the time, compared by identity; it is replaced after a relist or a change in member cluster state
+ * @param part the catalog's hash partition that contains the service, or {@link #ALL}
+ * @param revision the catalog revision from which the response was built
+ * @param isStale whether the response is marked as stale
  */
 record Holding(
         PortolanPlugin plugin,
@@ -21,7 +20,9 @@ record Holding(
         boolean isStale,
         ClientLocation client)
         implements Reply.Repeat {
-    /** The answer may depend on any name. */
+    /**
+ * Marks a response that any change to the catalog invalidates.
+ */
     static final int ALL = -1;
 
     @Override

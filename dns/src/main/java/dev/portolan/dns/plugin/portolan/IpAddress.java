@@ -6,7 +6,9 @@ import dev.portolan.dns.wire.ResourceRecord;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** An IP address in the form in which records carry it. */
+/**
+ * An IP address in wire format: the RDATA of an A or AAAA record.
+ */
 final class IpAddress {
     private final byte[] bytes;
 
@@ -15,13 +17,16 @@ final class IpAddress {
     }
 
     /**
-     * @param bytes 4 or 16, which nobody changes any more
-     */
+ * Wraps an address without copying it.
+ * @param bytes 4 or 16 bytes, which the caller must not modify afterwards
+ */
     static IpAddress of(byte[] bytes) {
         return new IpAddress(bytes);
     }
 
-    /** Empty where {@code text} is no literal address. */
+    /**
+ * Parses an IP literal, or returns empty if the text is not one.
+ */
     static Optional<IpAddress> parse(String text) {
         try {
             return Optional.of(new IpAddress(InetAddress.ofLiteral(text).getAddress()));
@@ -30,7 +35,9 @@ final class IpAddress {
         }
     }
 
-    /** 4 or 16. */
+    /**
+ * Returns the length in bytes: 4 or 16.
+ */
     int length() {
         return bytes.length;
     }

@@ -24,9 +24,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Answers for zones of the cluster set, for each client by the member that its address is in. Until
- * the first catalogue is complete it answers SERVFAIL: an empty zone would be a lie that clients
- * keep.
+ * The {@code portolan} plugin: serves cluster set zones, and tailors each answer to the member cluster whose networks contain the client's address.
+ * 
+ * <p>Until the first catalog is loaded the response is SERVFAIL, because clients would cache the NXDOMAIN of an empty zone.
  */
 final class PortolanPlugin implements Plugin {
     private final String name;
@@ -55,7 +55,9 @@ final class PortolanPlugin implements Plugin {
         return name;
     }
 
-    /** Each reply says for whom it holds. */
+    /**
+ * Returns a constant, because each cacheable response carries its own {@link Holding}.
+ */
     @Override
     public long clientVersion() {
         return 0;
@@ -91,7 +93,7 @@ final class PortolanPlugin implements Plugin {
                         : Optional.empty();
         Optional<ClientSubnet> subnet = option.flatMap(ClientSubnet::read);
         if (option.isPresent() && subnet.isEmpty()) {
-            return Reply.failure(ResponseCode.FORMERR, name, "the client's subnet is malformed");
+            return Reply.failure(ResponseCode.FORMERR, name, "malformed EDNS Client Subnet option");
         }
         byte[] address =
                 subnet.filter(given -> !given.isAnybody())
@@ -143,15 +145,17 @@ final class PortolanPlugin implements Plugin {
     }
 
     /**
-     * Whoever is in the same network gets the same; in none of them, whoever is as far as we know.
-     */
+ * Returns the scope prefix length (RFC 7871): that of the matching member cluster network, or the query's source prefix length if none matches.
+ */
     private static int scope(ClientSubnet subnet, Optional<ClientNetworks.Found> found) {
         return subnet.isAnybody()
                 ? 0
                 : found.map(ClientNetworks.Found::prefix).orElse(subnet.prefix());
     }
 
-    /** Whether an answer would be the same now for this client. */
+    /**
+ * Returns true if this client would get the same response now.
+ */
     boolean isStill(Holding answer, InetAddress client) {
         Optional<ServiceCatalog> catalog = source.current();
         return catalog.isPresent()
@@ -165,7 +169,9 @@ final class PortolanPlugin implements Plugin {
         return found.map(ClientNetworks.Found::location).orElse(outside);
     }
 
-    /** Two threads that meet a new catalogue may each make the names of it: one of them is kept. */
+    /**
+ * Returns the resolver for a catalog. Threads may race to create one for a new catalog; the last write wins.
+ */
     private ClusterSetNames names(ServiceCatalog catalog) {
         ClusterSetNames known = names;
         if (known.catalog() != catalog) {

@@ -11,16 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the directive says.
- *
- * @param zones that are answered for; reverse zones among them get PTR records
- * @param schema of names
- * @param ttl of records, in seconds
- * @param endpoints whether endpoints have names, and headless services answers
- * @param fallthrough the zones in which unknown names are handed on; empty where there are none
- * @param choice what each client is told of all that there is
- * @param rules whether names exist as CoreDNS has it
- * @param own the addresses of this server, which {@code ns.dns} has
+ * The parsed options of a {@code portolan} directive.
+ * @param zones the zones to serve; reverse zones get PTR records
+ * @param endpoints whether endpoint names and headless services resolve
+ * @param fallthrough the zones in which unknown names pass to the next plugin, or empty if disabled
+ * @param rules whether to follow CoreDNS or the RFCs where they differ
+ * @param own the addresses of this server, served as {@code ns.dns.ZONE}
  */
 record PortolanSettings(
         List<DomainName> zones,
@@ -32,15 +28,14 @@ record PortolanSettings(
         Rules rules,
         List<InetAddress> own) {
     /**
-     * What a client is told.
-     *
-     * @param spill the load, in percent, from which on a member is left out while others are not
-     * @param policy who comes first, and who is left out
-     * @param most how many addresses; the best ones
-     * @param subnets whether the network that a resolver names counts as the client's
-     * @param explained whether {@code _why.SERVICE.NAMESPACE.svc} says how it was chosen
-     * @param stale for how long answers go on while no quorum confirms them
-     */
+ * The options that decide which addresses a client receives.
+ * @param spill the load at which a member cluster is omitted, provided that another one is available
+ * @param policy the ordering and filtering of healthy member clusters
+ * @param most the maximum number of addresses in a response
+ * @param subnets whether EDNS Client Subnet overrides the source address
+ * @param explained whether {@code _why.SERVICE.NAMESPACE.svc} explains the selection
+ * @param stale the maximum time to keep serving without confirmation from a quorum
+ */
     record Choice(
             int spill,
             Preference.Policy policy,
@@ -48,7 +43,9 @@ record PortolanSettings(
             boolean subnets,
             boolean explained,
             Duration stale) {
-        /** The last copy is better than none. */
+        /**
+ * The default staleness limit: a stale answer is better than none.
+ */
         static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
         static final Choice ALL =
@@ -73,7 +70,9 @@ record PortolanSettings(
         return zone.isWithin(REVERSE);
     }
 
-    /** The zone in which PTR records name services. */
+    /**
+ * Returns the first forward zone, into which PTR records point.
+ */
     DomainName primaryZone() {
         return zones.stream().filter(zone -> !isReverse(zone)).findFirst().orElse(zones.getFirst());
     }

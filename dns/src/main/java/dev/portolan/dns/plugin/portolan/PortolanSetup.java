@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code portolan [ZONES...] { ttl N; schema mcs|lighthouse; noendpoints; policy nearest
- * [MILLISECONDS]|room; spill N; max_answers N; ecs; why; stale DURATION; fallthrough [ZONES...] }},
- * and the same as {@code multicluster}.
+ * Parses the Corefile directive {@code portolan [ZONES...] { ttl N; schema mcs|lighthouse; noendpoints; policy nearest [MILLISECONDS]|room; spill N; max_answers N; ecs; why; stale DURATION; fallthrough [ZONES...] }} and its alias {@code multicluster}.
  */
 public final class PortolanSetup implements PluginSetup {
     private static final int DEFAULT_TTL = 5;
@@ -27,8 +25,9 @@ public final class PortolanSetup implements PluginSetup {
     private final String name;
 
     /**
-     * @param name {@code portolan} or {@code multicluster}
-     */
+ * Creates the setup for one of the two directive names.
+ * @param name {@code portolan} or {@code multicluster}
+ */
     public PortolanSetup(String name) {
         this.name = name;
     }
@@ -70,8 +69,7 @@ public final class PortolanSetup implements PluginSetup {
                 case "fallthrough" -> fallthrough = Optional.of(input.zonesOrAll(line.args()));
                 case "kubeconfig" ->
                         throw line.problem(
-                                "kubeconfig is not used here: services come from the federation's"
-                                        + " own state");
+                                "kubeconfig is not supported: services come from the control cluster; remove this line");
                 default -> throw directive.unknown(line);
             }
         }
@@ -100,7 +98,9 @@ public final class PortolanSetup implements PluginSetup {
                         input.services().random()));
     }
 
-    /** {@code nearest}, {@code nearest MILLISECONDS} or {@code room}. */
+    /**
+ * Parses {@code nearest}, {@code nearest MILLISECONDS} or {@code room} (weighted by free capacity).
+ */
     private static Preference.Policy policy(Directive line) {
         List<String> words = line.args().stream().map(Token::text).toList();
         if (words.equals(List.of("room"))) {

@@ -13,8 +13,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
- * A cache of the records of services, for each client location. An entry outlives changes of other
- * services. Four-way associative, and bounded in entries and in bytes. Thread-safe.
+ * A cache of service records, keyed by service, client location and random turn. An entry stays valid when other services change. Four-way set-associative, and bounded in entries and bytes. Thread-safe.
  */
 final class RecentServices {
     private static final int ROOM = 1 << 16;
@@ -35,7 +34,9 @@ final class RecentServices {
         private final long changed;
         private final ServiceRecords records;
 
-        /** The catalogue's revision for which it was last found to hold. */
+        /**
+ * The catalog revision at which this entry was last validated.
+ */
         private volatile long checked;
 
         Entry(
@@ -61,8 +62,9 @@ final class RecentServices {
         }
 
         /**
-         * @param name as the question has it: who has just been looked at is near at hand
-         */
+ * Returns true if the service has not changed since the entry was created.
+ * @param name the query's instance of the service name, which is already in the CPU cache
+ */
         boolean holds(ServiceName name, ServiceCatalog catalog) {
             if (catalog.isSameSince(name, checked)) {
                 return true;
@@ -76,10 +78,11 @@ final class RecentServices {
     }
 
     /**
-     * @param turn of the question ({@link dev.portolan.discovery.Preference#turn})
-     * @param catalog akin to all others that this was asked with
-     * @param make works it out; empty where there is no such service, which is not kept
-     */
+ * Returns the cached records, computing them on a miss.
+ * @param turn the query's random draw, see {@link dev.portolan.discovery.Preference#turn}
+ * @param catalog the current catalog; all catalogs used with one cache must satisfy {@link ServiceCatalog#isAkinTo}
+ * @param make computes the records; an empty result means an unknown service and is not cached
+ */
     Optional<ServiceRecords> find(
             ServiceName name,
             ClientLocation client,
@@ -137,7 +140,9 @@ final class RecentServices {
         }
     }
 
-    /** Names that differ in a digit are to be anywhere: the last steps of MurmurHash3. */
+    /**
+ * Applies the MurmurHash3 finalizer, so that similar names spread over the whole table.
+ */
     private static int mixed(int hash) {
         int mixed = (hash ^ (hash >>> 16)) * 0x85EBCA6B;
         mixed = (mixed ^ (mixed >>> 13)) * 0xC2B2AE35;

@@ -3,11 +3,13 @@ package dev.portolan.dns.plugin.portolan;
 import java.util.List;
 import java.util.Optional;
 
-/** Which names a service has. */
+/**
+ * The naming conventions for the labels to the left of {@code SERVICE.NAMESPACE.svc}.
+ */
 enum Schema {
     /**
-     * Those of KEP-1645: a service, its ports, and single endpoints. A member alone has no name.
-     */
+ * The schema of KEP-1645, with names for a service, its ports and its endpoints, but not for a member cluster.
+ */
     MCS {
         @Override
         Optional<Selection> select(List<String> labels, boolean forService) {
@@ -24,10 +26,8 @@ enum Schema {
         }
     },
     /**
-     * Those of Submariner's Lighthouse, where {@code CLUSTER.SERVICE} is the service in one member.
-     * Two labels before a service are an endpoint where addresses are asked for, and a port, with
-     * or without underscores, where SRV records are.
-     */
+ * The schema of Submariner's Lighthouse, in which {@code CLUSTER.SERVICE} selects one member cluster. Two labels select a port in an SRV query (underscores are optional), and an endpoint otherwise.
+ */
     LIGHTHOUSE {
         @Override
         Optional<Selection> select(List<String> labels, boolean forService) {
@@ -52,12 +52,10 @@ enum Schema {
     };
 
     /**
-     * What the labels before the service's choose of it.
-     *
-     * @param labels in lower case, as they are written
-     * @param forService whether SRV records are asked for
-     * @return nothing where there are no such names
-     */
+ * Interprets the labels to the left of the service name.
+ * @param labels the labels from left to right, in lower case
+ * @return the selected subset of the service, or empty if the schema has no such name
+ */
     abstract Optional<Selection> select(List<String> labels, boolean forService);
 
     private static boolean hasUnderscore(List<String> labels) {

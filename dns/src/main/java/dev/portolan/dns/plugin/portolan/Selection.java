@@ -1,20 +1,28 @@
 package dev.portolan.dns.plugin.portolan;
 
-/** The part of a service that a name stands for. Names are in lower case. */
+/**
+ * The subset of a multi-cluster service that a DNS name selects. All strings are in lower case.
+ */
 sealed interface Selection {
     record Whole() implements Selection {}
 
     record Port(String name, String protocol) implements Selection {}
 
-    /** An endpoint by its hostname, or what stands for one. */
+    /**
+ * An endpoint, identified by its hostname or by a label derived from its address.
+ */
     record OneEndpoint(String label, String member) implements Selection {}
 
-    /** What one member exports. */
+    /**
+ * The service as exported by one member cluster.
+ */
     record OneMember(String member) implements Selection {}
 
     record PortOfMember(Port port, String member) implements Selection {}
 
-    /** Whether all members that export the service stand behind it. */
+    /**
+ * Returns true if the subset includes every exporting member cluster.
+ */
     default boolean isOfAll() {
         return this instanceof Whole || this instanceof Port;
     }

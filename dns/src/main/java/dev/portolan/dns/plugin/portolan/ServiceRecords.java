@@ -17,13 +17,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What stands behind a name of a service, for clients at one place.
- *
- * @param type which of the two kinds of answers it has
- * @param exists whether the name is one: a headless service without a ready endpoint has none
- * @param targets in the order of preference
- * @param ports for SRV records
- * @param exporters for the names of single endpoints
+ * The data from which the A, AAAA and SRV records of a service are built, for one client location.
+ * @param exists false if the name yields NXDOMAIN, as a headless service without ready endpoints does
+ * @param targets the addresses, in order of preference
+ * @param ports the ports for SRV records
+ * @param exporters the exporting member clusters, needed to resolve endpoint and cluster names
  */
 record ServiceRecords(
         ServiceName name,
@@ -41,14 +39,11 @@ record ServiceRecords(
     }
 
     /**
-     * An address that is answered.
-     *
-     * @param labels of its name, below the service's: those of an endpoint, or of a member; none
-     *     for the service itself
-     * @param priority for SRV records (RFC 2782): those with a higher one are for when all others
-     *     fail
-     * @param ports see {@link Exporter#endpointPorts}
-     */
+ * One address of a service.
+ * @param labels the endpoint or cluster labels to prepend to the service name; empty for the service itself
+ * @param priority the SRV priority (RFC 2782); clients try lower values first
+ * @param ports see {@link Exporter#endpointPorts}
+ */
     record Target(
             IpAddress address,
             List<String> labels,
@@ -99,7 +94,9 @@ record ServiceRecords(
                 endpoints ? service.exporters() : List.of());
     }
 
-    /** Members may share a gateway; no record is in an answer twice (RFC 2181 §5). */
+    /**
+ * Detects duplicates: member clusters may share a gateway, but an RRset must not repeat a record (RFC 2181 §5).
+ */
     private static boolean isFirst(List<byte[]> addresses, int index) {
         for (int i = 0; i < index; i++) {
             if (Arrays.equals(addresses.get(i), addresses.get(index))) {
@@ -109,12 +106,16 @@ record ServiceRecords(
         return true;
     }
 
-    /** Enough for the name of the service and of its ports, and a small part of the memory. */
+    /**
+ * Returns a much smaller copy for caching, which still resolves the service and port names.
+ */
     ServiceRecords withoutExporters() {
         return new ServiceRecords(name, type, exists, targets, ports, List.of());
     }
 
-    /** With the first targets alone. */
+    /**
+ * Returns a copy with only the most preferred targets.
+ */
     ServiceRecords best(int most) {
         return targets.size() <= most
                 ? this
@@ -123,9 +124,8 @@ record ServiceRecords(
     }
 
     /**
-     * As Lighthouse has it: a service with a virtual address is one of its members at a time, with
-     * the ports that all of them have; and it exists without a ready endpoint.
-     */
+ * Applies Lighthouse semantics: a ClusterSetIP service has one address and only the ports that all exporters share, and a service exists even without ready endpoints.
+ */
     ServiceRecords likeLighthouse() {
         if (type == ImportType.HEADLESS) {
             return existing();
@@ -138,12 +138,16 @@ record ServiceRecords(
         return new ServiceRecords(name, type, true, targets, shared, exporters).best(1);
     }
 
-    /** The same as a name that there is, even if it stands for nothing. */
+    /**
+ * Returns a copy that yields NODATA instead of NXDOMAIN if it has no records.
+ */
     ServiceRecords existing() {
         return new ServiceRecords(name, type, true, targets, ports, exporters);
     }
 
-    /** What one member exports, whether it is healthy or not: that is what was asked for. */
+    /**
+ * Narrows the records to one member cluster. Health is ignored because the client named the cluster explicitly.
+ */
     ServiceRecords withMember(String member) {
         List<Target> matching = new ArrayList<>();
         List<ServicePort> offered = new ArrayList<>();
@@ -164,7 +168,9 @@ record ServiceRecords(
         return new ServiceRecords(name, type, found, matching, offered, List.of());
     }
 
-    /** The part behind one port, by its name and protocol in lower case. */
+    /**
+ * Narrows the records to one named port.
+ */
     ServiceRecords withPort(String portName, String protocol) {
         List<ServicePort> matching =
                 ports.stream()
@@ -177,9 +183,8 @@ record ServiceRecords(
     }
 
     /**
-     * The ready endpoints with one label in one member; services with a virtual address have them
-     * too.
-     */
+ * Narrows the records to the ready endpoints with a given label in one member cluster. Also applies to ClusterSetIP services.
+ */
     ServiceRecords withEndpoint(String label, String cluster) {
         List<Target> matching = new ArrayList<>();
         for (Exporter exporter : exporters) {

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What is in a zone of the cluster set above its services.
- *
+ * Answers for the names of a cluster set zone that lie above the services: the apex and the two levels below it.
+ * 
  * <pre>
- * ZONE              NS, with the addresses of that name
+ * ZONE              NS, with glue
  * dns-version.ZONE  TXT
- * ns.dns.ZONE       A, AAAA: this server
+ * ns.dns.ZONE       A, AAAA of this server
  * </pre>
  */
 record ZoneTop(PortolanSettings settings, ServiceCatalog catalog, CatalogReplies replies) {
@@ -25,8 +25,9 @@ record ZoneTop(PortolanSettings settings, ServiceCatalog catalog, CatalogReplies
     private static final long VERSION_TTL = 28_800;
 
     /**
-     * @param labels up to two, the last one first
-     */
+ * Answers a query.
+ * @param labels at most two labels below the zone, from right to left
+ */
     Reply answer(Query query, DomainName zone, List<String> labels) {
         return switch (labels.size()) {
             case 0 -> apex(query, zone);

@@ -1,6 +1,5 @@
 /**
- * The plugin {@code portolan} (and {@code multicluster}): names of the cluster set, answered from
- * the catalogue.
+ * The {@code portolan} plugin, also called {@code multicluster}, which serves cluster set zones such as {@code clusterset.local} from the service catalog.
  */
 @NullMarked
 package dev.portolan.dns.plugin.portolan;

@@ -6,8 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Metrics that CoreDNS had until 1.11, made of those that took their place: dashboards still ask
- * for them.
+ * Derives the {@code coredns_forward_*} metrics, which CoreDNS had until 1.11, from their {@code coredns_proxy_*} replacement. Dashboards still query the old names.
  */
 final class FormerNames {
     private static final Pattern UPSTREAM =
@@ -19,9 +18,9 @@ final class FormerNames {
     private FormerNames() {}
 
     /**
-     * @param exposition in Prometheus' text format
-     * @return the same, and further lines
-     */
+ * Returns a scrape with the legacy samples appended.
+ * @param exposition a scrape in the Prometheus text format
+ */
     static String addTo(String exposition) {
         var requests = new TreeMap<String, Double>();
         var durations = new StringBuilder();

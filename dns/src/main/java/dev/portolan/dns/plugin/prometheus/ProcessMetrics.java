@@ -21,46 +21,50 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What dashboards for CoreDNS show of the process and of its configuration. */
+/**
+ * The process, build and configuration metrics that CoreDNS dashboards expect.
+ */
 final class ProcessMetrics {
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final String RESIDENT = "VmRSS:";
 
     private ProcessMetrics() {}
 
-    /** What the process takes of the machine, and since when. */
+    /**
+ * Registers the standard {@code process_*} metrics.
+ */
     static void describe(MeterRegistry registry) {
         var system =
                 ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class);
         gauge(
                 registry,
                 "process_start_time_seconds",
-                "When the process has begun.",
+                "Start time of the process since the Unix epoch in seconds.",
                 () -> ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
         gauge(
                 registry,
                 "process_virtual_memory_bytes",
-                "Memory that the process may come to use.",
+                "Virtual memory size in bytes.",
                 system::getCommittedVirtualMemorySize);
         if (system instanceof UnixOperatingSystemMXBean unix) {
             gauge(
                     registry,
                     "process_open_fds",
-                    "Open files, sockets among them.",
+                    "Number of open file descriptors.",
                     unix::getOpenFileDescriptorCount);
             gauge(
                     registry,
                     "process_max_fds",
-                    "Files that may be open.",
+                    "Maximum number of open file descriptors.",
                     unix::getMaxFileDescriptorCount);
         }
         FunctionCounter.builder("process_cpu_seconds", system, of -> of.getProcessCpuTime() / 1e9)
-                .description("Time that processors have spent on this process.")
+                .description("Total user and system CPU time spent in seconds.")
                 .register(registry);
         gauge(
                 registry,
                 "process_resident_memory_bytes",
-                "Memory of this process that is not swapped out.",
+                "Resident memory size in bytes.",
                 ProcessMetrics::residentBytes);
     }
 
@@ -69,37 +73,43 @@ final class ProcessMetrics {
         Gauge.builder(name, value).description(description).register(registry);
     }
 
-    /** What answers here, as text: the registry keeps names that end in {@code _info} to itself. */
+    /**
+ * Renders {@code coredns_build_info} as text, because the registry reserves the suffix {@code _info}.
+ */
     static String buildInfo() {
         String version = ProcessMetrics.class.getPackage().getImplementationVersion();
         return """
-        # HELP coredns_build_info What answers here.
+        # HELP coredns_build_info Version of the server and its runtime.
         # TYPE coredns_build_info gauge
         coredns_build_info{goversion="java%d",revision="",version="%s"} 1
         """
                 .formatted(Runtime.version().feature(), version == null ? "portolan" : version);
     }
 
-    /** Which Corefile is in force, where it is looked at again and again. */
+    /**
+ * Renders the hash of the active Corefile, or nothing if the {@code reload} plugin is not enabled.
+ */
     static String versionInfo(ServerParts parts) {
         return parts.reload().isEmpty()
                 ? ""
                 : """
-                # HELP coredns_reload_version_info The Corefile in force.
+                # HELP coredns_reload_version_info Hash of the active Corefile.
                 # TYPE coredns_reload_version_info gauge
                 coredns_reload_version_info{hash="sha512",value="%s"} 1
                 """
                         .formatted(parts.version());
     }
 
-    /** Which plugins are at work where; until closed. */
+    /**
+ * Registers {@code coredns_plugin_enabled} for each plugin of each server block. Closing the result removes the gauges.
+ */
     static AutoCloseable showPlugins(List<ServedBlock> blocks, MeterRegistry registry) {
         List<Meter> meters = new ArrayList<>();
         for (ServedBlock block : blocks) {
             for (String plugin : block.plugins()) {
                 meters.add(
                         Gauge.builder("coredns_plugin_enabled", () -> 1)
-                                .description("Plugins by server block.")
+                                .description("Plugins enabled in each server block.")
                                 .tags("server", block.server(), "zone", block.zone().lowerCase())
                                 .tags("view", block.view(), "name", plugin)
                                 .register(registry));
@@ -108,7 +118,9 @@ final class ProcessMetrics {
         return () -> meters.forEach(registry::remove);
     }
 
-    /** Memory, threads and garbage collection of the virtual machine; until closed. */
+    /**
+ * Registers JVM memory, thread and garbage collection metrics. Closing the result stops the garbage collection listener.
+ */
     static AutoCloseable showRuntime(MeterRegistry registry) {
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);

@@ -21,15 +21,21 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Counts under CoreDNS's names and labels, so that its dashboards and alerts go on working. */
+/**
+ * The {@code prometheus} plugin: records query metrics with CoreDNS's names and labels, so that existing dashboards and alerts keep working.
+ */
 final class PrometheusPlugin implements Plugin {
-    /** Types that have a label of their own. */
+    /**
+ * The query types with their own label value. All others are counted as {@code other}.
+ */
     private static final Set<String> TYPES =
             Set.of(
                     "A", "AAAA", "ANY", "CNAME", "DNSKEY", "DS", "HTTPS", "MX", "NAPTR", "NS",
                     "NSEC", "NSEC3", "PTR", "RRSIG", "SOA", "SRV", "SVCB", "TXT");
 
-    /** From 0.25 ms, each twice the one before. */
+    /**
+ * CoreDNS's histogram buckets for message sizes, in bytes.
+ */
     private static final double[] SIZE_BUCKETS = {
         100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16e3, 32e3, 48e3, 64e3
     };
@@ -47,7 +53,9 @@ final class PrometheusPlugin implements Plugin {
 
     private record Times(Timer duration, Counter dnssec) {}
 
-    /** Stands for the zone of queries that no server block took. */
+    /**
+ * The placeholder zone of queries that matched no server block.
+ */
     private static final DomainName DROPPED = DomainName.parse("dropped.");
 
     private final MeterRegistry registry;
@@ -59,14 +67,15 @@ final class PrometheusPlugin implements Plugin {
     private final Map<Served, Times> times = new ConcurrentHashMap<>();
 
     /**
-     * @param view of its server block, by name
-     */
+ * Creates the plugin.
+ * @param view the name of the server block's view
+ */
     PrometheusPlugin(MeterRegistry registry, String view) {
         this.registry = registry;
         this.view = view;
         this.panics =
                 Counter.builder("coredns_panics")
-                        .description("Queries that a plugin failed on.")
+                        .description("Queries during which a plugin threw an exception.")
                         .register(registry);
     }
 
@@ -147,7 +156,7 @@ final class PrometheusPlugin implements Plugin {
 
     private Counter replyCounter(Answered answered) {
         return Counter.builder("coredns_dns_responses")
-                .description("Replies by zone, result and the plugin that wrote them.")
+                .description("Responses by zone, rcode and originating plugin.")
                 .tags(tags(answered.server(), answered.zone()))
                 .tags("rcode", ResponseCode.name(answered.code()), "plugin", answered.plugin())
                 .register(registry);
@@ -155,8 +164,8 @@ final class PrometheusPlugin implements Plugin {
 
     private Sizes sizeSummaries(Carried carried) {
         return new Sizes(
-                summary("coredns_dns_request_size", "Length of queries.", carried),
-                summary("coredns_dns_response_size", "Length of replies.", carried));
+                summary("coredns_dns_request_size", "Size of queries in bytes.", carried),
+                summary("coredns_dns_response_size", "Size of responses in bytes.", carried));
     }
 
     private DistributionSummary summary(String name, String description, Carried carried) {
@@ -173,7 +182,7 @@ final class PrometheusPlugin implements Plugin {
         Tags tags = tags(served.server(), served.zone());
         return new Times(
                 RequestTimer.builder("coredns_dns_request_duration")
-                        .description("From a query's arrival to its reply.")
+                        .description("Time taken to answer a query.")
                         .tags(tags)
                         .register(registry),
                 Counter.builder("coredns_dns_do_requests")

@@ -15,7 +15,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * {@code prometheus [ADDRESS] { runtime_metrics }}: {@code /metrics} in Prometheus' text format.
+ * Parses the Corefile directive {@code prometheus [ADDRESS] { runtime_metrics }} and serves {@code /metrics} in the Prometheus text format.
  */
 public final class PrometheusSetup implements PluginSetup {
     private static final int DEFAULT_PORT = 9153;
@@ -33,7 +33,7 @@ public final class PrometheusSetup implements PluginSetup {
         PrometheusMeterRegistry registry = input.services().registry();
         for (Directive line : directive.block()) {
             if (!line.word().equals("runtime_metrics")) {
-                throw line.problem(line.word() + " is not available in Portolan: leave it out");
+                throw line.problem(line.word() + " is not available in Portolan: remove this option");
             }
             if (!line.args().isEmpty()) {
                 throw line.wrongArguments();

@@ -1,4 +1,6 @@
-/** The plugin {@code prometheus}: counts queries under CoreDNS's names and serves them. */
+/**
+ * The {@code prometheus} plugin, which exports query metrics under CoreDNS's metric names.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.prometheus;
 

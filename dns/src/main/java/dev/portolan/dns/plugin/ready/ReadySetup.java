@@ -15,8 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * {@code ready [ADDRESS] { monitor until-ready|continuously }}: {@code /ready} answers 200 when
- * every plugin is ready, else 503 with the names of those that are not.
+ * Parses the Corefile directive {@code ready [ADDRESS] { monitor until-ready|continuously }}. The endpoint {@code /ready} returns 200 if all plugins are ready, and otherwise 503 with the names of the unready ones.
  */
 public final class ReadySetup implements PluginSetup {
     private static final int DEFAULT_PORT = 8181;

@@ -1,4 +1,6 @@
-/** The plugin {@code ready}: a page that says that all plugins are ready. */
+/**
+ * The {@code ready} plugin, which serves an HTTP readiness endpoint.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.ready;
 

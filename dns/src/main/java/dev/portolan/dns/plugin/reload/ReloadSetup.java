@@ -10,7 +10,9 @@ import dev.portolan.dns.plugin.Words;
 import java.time.Duration;
 import java.util.Optional;
 
-/** {@code reload [INTERVAL] [JITTER]}. */
+/**
+ * Parses the Corefile directive {@code reload [INTERVAL] [JITTER]}, which makes the server poll the Corefile for changes.
+ */
 public final class ReloadSetup implements PluginSetup {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final Duration JITTER = Duration.ofSeconds(15);

@@ -1,4 +1,6 @@
-/** The plugin {@code reload}: takes up a changed Corefile. */
+/**
+ * The {@code reload} plugin, which reloads the Corefile when it changes.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.reload;
 

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Has an alias in the answer lead elsewhere, and follows it there: what the old target had is left
- * out.
+ * The {@code rewrite cname} rule: replaces the target of a matching CNAME, resolves the new target, and drops the records of the old one.
  */
 record AliasStep(NamePattern pattern, Replacement replacement) implements Rule.Step {
     @Override

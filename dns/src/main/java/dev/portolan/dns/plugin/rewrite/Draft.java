@@ -4,7 +4,9 @@ import dev.portolan.dns.plugin.Request;
 import dev.portolan.dns.wire.DomainName;
 import dev.portolan.dns.wire.Query;
 
-/** A query as the rules have left it so far. For one thread. */
+/**
+ * The current form of a query as it passes through the rewrite rules. Not thread-safe.
+ */
 final class Draft {
     private final Request request;
     private Query query;
@@ -16,7 +18,9 @@ final class Draft {
         this.name = new Subject(query.name());
     }
 
-    /** What came from the client. */
+    /**
+ * Returns the original request.
+ */
     Request request() {
         return request;
     }
@@ -34,7 +38,9 @@ final class Draft {
         name = new Subject(other);
     }
 
-    /** Changes anything but the name. */
+    /**
+ * Replaces the query with one for the same name. Use {@link #rename} to change the name.
+ */
     void change(Query other) {
         query = other;
     }

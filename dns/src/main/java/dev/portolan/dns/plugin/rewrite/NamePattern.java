@@ -8,19 +8,17 @@ import dev.portolan.dns.wire.DomainName;
 import java.util.Optional;
 
 /**
- * Which names a rule is about, and what becomes of them. Names are held against it in lower case.
+ * The name matcher of a rewrite rule: exact, prefix, suffix, substring or regex. Names are matched in lower case.
  */
 sealed interface NamePattern {
     boolean matches(Subject name);
 
     /**
-     * The new name; empty where the old one does not match.
-     *
-     * @throws IllegalArgumentException when the outcome is no domain name
-     */
+ * Returns the rewritten name, or empty if the name does not match.
+ * @throws IllegalArgumentException if the result is not a valid domain name
+ */
     Optional<DomainName> renamed(Subject name, Replacement replacement);
 
-    /** One name. */
     record Exact(DomainName wanted) implements NamePattern {
         @Override
         public boolean matches(Subject name) {
@@ -67,7 +65,9 @@ sealed interface NamePattern {
         }
     }
 
-    /** Every place where it stands is replaced. */
+    /**
+ * Replaces every occurrence of the substring.
+ */
     record Substring(String part) implements NamePattern {
         @Override
         public boolean matches(Subject name) {
@@ -82,7 +82,9 @@ sealed interface NamePattern {
         }
     }
 
-    /** Matches a part of the name, and replaces all of it. */
+    /**
+ * Matches anywhere in the name, but replaces the entire name.
+ */
     record Regex(Pattern pattern) implements NamePattern {
         @Override
         public boolean matches(Subject name) {

@@ -9,9 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads a rule for names: {@code [TYPE] FROM TO}, and with a type also {@code answer auto}, {@code
- * answer name FROM TO} and {@code answer value FROM TO}, in any number; only the first needs the
- * word {@code answer}.
+ * Parses a {@code rewrite name [TYPE] FROM TO} rule. If TYPE is given, any number of {@code answer auto}, {@code answer name FROM TO} and {@code answer value FROM TO} options may follow. Only the first needs the keyword {@code answer}.
  */
 final class NameRuleReader {
     private final Token field;
@@ -39,7 +37,7 @@ final class NameRuleReader {
         NamePattern pattern = RuleReader.pattern(args.get(0), args.get(1));
         Replacement replacement = RuleReader.replacement(pattern, args.get(2));
         if (pattern instanceof NamePattern.Suffix suffix && auto) {
-            // The end of every name is turned back, not only of the one that was asked for.
+            // Restore the suffix of every name in the response, not only that of the query name.
             var renaming = new Renaming.Ending(replacement.text(), suffix.end());
             answers.addFirst(ReplyChange.targets(renaming));
             answers.addFirst(ReplyChange.owners(renaming));
@@ -48,10 +46,12 @@ final class NameRuleReader {
         return new NameStep(pattern, replacement, auto, List.copyOf(answers));
     }
 
-    /** The old name always comes back; and CoreDNS takes only what could be an expression too. */
+    /**
+ * Parses an exact rule, which always restores the original name in the response. As in CoreDNS, TO must also be a valid regular expression.
+ */
     private Rule.Step exact(Token from, Token to) {
         if (Replacement.places(from.text()) > Words.pattern(to).groupCount()) {
-            throw Words.problem(from, "\"" + from.text() + "\" has places for groups");
+            throw Words.problem(from, "\"" + from.text() + "\" must not contain capture group placeholders");
         }
         var pattern = new NamePattern.Exact(RuleReader.domainName(from));
         return new NameStep(
@@ -65,7 +65,7 @@ final class NameRuleReader {
             if (option.text().equals("answer")) {
                 at++;
             } else if (at == 0) {
-                throw Words.problem(option, "\"" + option.text() + "\" where answer is expected");
+                throw Words.problem(option, "expected \"answer\", got \"" + option.text() + "\"");
             }
             if (at == options.size()) {
                 throw Words.problem(option, "type missing for answer rule");
@@ -73,11 +73,13 @@ final class NameRuleReader {
             at = answer(options, at);
         }
         if (auto && named) {
-            throw Words.problem(field, "answer auto and answer name exclude each other");
+            throw Words.problem(field, "answer auto and answer name are mutually exclusive");
         }
     }
 
-    /** Where the option after this one begins. */
+    /**
+ * Parses one answer option and returns the index of the next.
+ */
     private int answer(List<Token> options, int at) {
         Token type = options.get(at);
         switch (type.text()) {

@@ -7,10 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks for another name.
- *
- * @param back whether that name, and names below it, become the old one again in the reply
- * @param changes of the reply beside that
+ * The {@code rewrite name} rule, which replaces the query name.
+ * @param back whether the new name and its subdomains are mapped back to the original in the response
+ * @param changes further rewrites of the response, from the rule's {@code answer} options
  */
 record NameStep(
         NamePattern pattern, Replacement replacement, boolean back, List<ReplyChange> changes)

@@ -8,12 +8,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What an option of EDNS is filled with. */
+/**
+ * The source of the data that a {@code rewrite edns0} rule puts into an EDNS option.
+ */
 sealed interface OptionData {
-    /** Empty where there is nothing for this query; then the rule does not apply. */
+    /**
+ * Returns the option data for a query. If the result is empty, the rule does not apply.
+ */
     Optional<byte[]> in(Draft draft);
 
-    /** The same for every query. */
+    /**
+ * Constant data.
+ */
     final class Fixed implements OptionData {
         private final byte[] bytes;
 
@@ -27,7 +33,9 @@ sealed interface OptionData {
         }
     }
 
-    /** Something of the query, or of what is known of it: {@code {client_ip}}, {@code {a/b}}. */
+    /**
+ * A query variable such as {@code {client_ip}}, or a metadata label such as {@code {a/b}}.
+ */
     record Variable(String name) implements OptionData {
         private static final Map<String, Function<Draft, byte[]>> OF_QUERY =
                 Map.of(
@@ -39,7 +47,9 @@ sealed interface OptionData {
                         "server_ip", draft -> local(draft).getAddress().getAddress(),
                         "server_port", draft -> number(local(draft).getPort()));
 
-        /** Whether there is such a variable; labels of metadata have a slash inside. */
+        /**
+ * Returns true if the name is a query variable or has the form of a metadata label, {@code plugin/key}.
+ */
         static boolean exists(String name) {
             int slash = name.indexOf('/');
             return OF_QUERY.containsKey(name) || (slash > 0 && slash < name.length() - 1);
@@ -71,11 +81,8 @@ sealed interface OptionData {
     }
 
     /**
-     * The client's network (RFC 7871 §6).
-     *
-     * @param ipv4 how many bits of an IPv4 address are given away
-     * @param ipv6 the same for IPv6
-     */
+ * EDNS Client Subnet data: the client's address, truncated to a prefix (RFC 7871 §6).
+ */
     record Subnet(int ipv4, int ipv6) implements OptionData {
         @Override
         public Optional<byte[]> in(Draft draft) {

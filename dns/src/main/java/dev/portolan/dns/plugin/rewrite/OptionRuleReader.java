@@ -10,8 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Reads a rule for options of EDNS: {@code local ACTION CODE DATA}, {@code nsid ACTION} or {@code
- * subnet ACTION BITS BITS}, all with {@code revert}; {@code unset} takes neither data nor that.
+ * Parses a {@code rewrite edns0} rule: {@code local ACTION CODE DATA}, {@code nsid ACTION} or {@code subnet ACTION BITS BITS}, each optionally followed by {@code revert}. The action {@code unset} takes neither data nor {@code revert}.
  */
 final class OptionRuleReader {
     private static final String REVERT = "revert";
@@ -61,7 +60,9 @@ final class OptionRuleReader {
                 .orElseThrow(() -> Words.problem(word, "invalid action: \"" + word.text() + "\""));
     }
 
-    /** Decimal, or hexadecimal after {@code 0x}. */
+    /**
+ * Parses a decimal code, or a hexadecimal one prefixed with {@code 0x}.
+ */
     private static int code(Token word) {
         try {
             int code = Integer.decode(word.text());
@@ -69,12 +70,14 @@ final class OptionRuleReader {
                 return code;
             }
         } catch (NumberFormatException e) {
-            throw Words.problem(word, "\"" + word.text() + "\" is not the code of an option");
+            throw Words.problem(word, "\"" + word.text() + "\" is not an EDNS option code (0 to 65535)");
         }
-        throw Words.problem(word, "\"" + word.text() + "\" is not the code of an option");
+        throw Words.problem(word, "\"" + word.text() + "\" is not an EDNS option code (0 to 65535)");
     }
 
-    /** Text, bytes after {@code 0x}, or a variable in braces. */
+    /**
+ * Parses literal text, hexadecimal bytes prefixed with {@code 0x}, or a variable in braces.
+ */
     private static OptionData data(Token word) {
         String text = word.text();
         if (text.startsWith("{") && text.endsWith("}")) {
@@ -90,7 +93,7 @@ final class OptionRuleReader {
         try {
             return new OptionData.Fixed(HexFormat.of().parseHex(text, 2, text.length()));
         } catch (IllegalArgumentException e) {
-            throw Words.problem(word, "\"" + text + "\" is not in hexadecimal digits");
+            throw Words.problem(word, "\"" + text + "\" is not valid hexadecimal data");
         }
     }
 }

@@ -9,21 +9,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes one option of EDNS in the query.
- *
- * @param reverts whether the reply has the option as it was before
+ * The {@code rewrite edns0} rule, which adds, replaces or removes one EDNS option of the query.
+ * @param reverts whether the client's original option is restored in the response
  */
 record OptionStep(Action action, int code, OptionData data, boolean reverts) implements Rule.Step {
     private static final Query.Edns NEW = new Query.Edns(4096, 0, false, List.of());
 
     enum Action {
-        /** Changes it or adds it. */
+        /**
+ * Adds the option or replaces an existing one.
+ */
         SET,
-        /** Adds it where there is none. */
+        /**
+ * Adds the option only if it is absent.
+ */
         APPEND,
-        /** Changes it where there is one. */
+        /**
+ * Replaces the option only if it is present.
+ */
         REPLACE,
-        /** Takes it out. */
+        /**
+ * Removes the option.
+ */
         UNSET
     }
 
@@ -63,7 +70,9 @@ record OptionStep(Action action, int code, OptionData data, boolean reverts) imp
                 : reply;
     }
 
-    /** With the first option of the code as it is wanted, or without it, or with one more. */
+    /**
+ * Returns a copy in which the first option with this rule's code is replaced, or appended if absent. An empty replacement removes the option.
+ */
     private List<EdnsOption> changed(List<EdnsOption> options, Optional<EdnsOption> wanted) {
         List<EdnsOption> changed = new ArrayList<>(options);
         for (int i = 0; i < changed.size(); i++) {

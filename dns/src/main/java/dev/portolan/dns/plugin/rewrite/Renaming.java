@@ -5,14 +5,19 @@ import com.google.re2j.Pattern;
 
 import dev.portolan.dns.wire.DomainName;
 
-/** Gives names of a reply back their old form. Leaves alone what it does not know. */
+/**
+ * Maps names in a response back to the form that the client expects after a query was rewritten.
+ */
 sealed interface Renaming {
     /**
-     * @throws IllegalArgumentException when the outcome is no domain name
-     */
+ * Returns the mapped name, or the same name if it does not match.
+ * @throws IllegalArgumentException if the result is not a valid domain name
+ */
     DomainName apply(DomainName name);
 
-    /** A name and all below it. */
+    /**
+ * Maps a name and all its subdomains.
+ */
     record Moved(DomainName from, DomainName to) implements Renaming {
         @Override
         public DomainName apply(DomainName name) {
@@ -20,7 +25,9 @@ sealed interface Renaming {
         }
     }
 
-    /** The end of a name, which need not be whole labels. */
+    /**
+ * Replaces a textual suffix, which need not start at a label boundary.
+ */
     record Ending(String from, String to) implements Renaming {
         @Override
         public DomainName apply(DomainName name) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A name with places such as {@code {1}} for what the groups of a regular expression have matched.
+ * The TO argument of a rewrite rule: a name that may contain placeholders such as {@code {1}} for regex capture groups.
  */
 final class Replacement {
     private final String text;
@@ -17,13 +17,15 @@ final class Replacement {
     private final Optional<DomainName> name;
 
     /**
-     * @param group -1 where it is only text
-     */
+ * A literal or a placeholder.
+ * @param group the capture group, or -1 for a literal
+ */
     private record Part(String text, int group) {}
 
     /**
-     * @param groups how many the expression has; a place for another one is ordinary text
-     */
+ * Parses a replacement.
+ * @param groups the number of capture groups in the pattern; placeholders beyond it are literal text
+ */
     Replacement(String text, int groups) {
         this.text = text;
         this.parts = parts(text, groups);
@@ -39,10 +41,9 @@ final class Replacement {
     }
 
     /**
-     * All of it as a name.
-     *
-     * @throws IllegalArgumentException when it is none
-     */
+ * Returns the unexpanded text as a domain name.
+ * @throws IllegalArgumentException if the text is not a valid domain name
+ */
     DomainName name() {
         return name.orElseThrow(
                 () -> new IllegalArgumentException("\"" + text + "\" is not a domain name"));
@@ -52,7 +53,9 @@ final class Replacement {
         return text;
     }
 
-    /** How many different groups a name has places for. */
+    /**
+ * Returns the number of distinct capture groups that the placeholders refer to.
+ */
     static int places(String name) {
         return (int)
                 parts(name, Integer.MAX_VALUE).stream()
@@ -78,7 +81,9 @@ final class Replacement {
         return parts.stream().filter(part -> !part.text().isEmpty()).toList();
     }
 
-    /** Of one to three digits; -1 for anything else. */
+    /**
+ * Parses one to three digits, and returns -1 for anything else.
+ */
     private static int number(String digits) {
         if (digits.isEmpty() || digits.length() > 3) {
             return -1;
@@ -91,7 +96,9 @@ final class Replacement {
         return Integer.parseInt(digits);
     }
 
-    /** With what has been matched; a group that was not needed is empty. */
+    /**
+ * Substitutes the captured text for the placeholders. An unmatched group expands to an empty string.
+ */
     String filled(Matcher matcher) {
         var filled = new StringBuilder();
         for (Part part : parts) {

@@ -4,17 +4,22 @@ import dev.portolan.dns.wire.Reply;
 
 import java.util.List;
 
-/** What is done to a reply on its way out. */
+/**
+ * A modification that a rewrite rule applies to the response.
+ */
 @FunctionalInterface
 interface ReplyChange {
     ReplyChange NONE = reply -> reply;
 
     /**
-     * @throws IllegalArgumentException when a record would have what is no domain name
-     */
+ * Returns the modified response.
+ * @throws IllegalArgumentException if a rewritten name is invalid
+ */
     Reply apply(Reply reply);
 
-    /** All of them, the last one first: what was done last is undone first. */
+    /**
+ * Combines rewrites in reverse order, so that the last change to the query is undone first.
+ */
     static ReplyChange lastFirst(List<ReplyChange> changes) {
         return switch (changes.size()) {
             case 0 -> NONE;
@@ -32,12 +37,16 @@ interface ReplyChange {
         };
     }
 
-    /** Gives the records other owners. */
+    /**
+ * Returns a rewrite of the records' owner names.
+ */
     static ReplyChange owners(Renaming renaming) {
         return reply -> reply.withEach(record -> record.withOwner(renaming.apply(record.owner())));
     }
 
-    /** Changes where the records lead to. */
+    /**
+ * Returns a rewrite of the names in RDATA, such as CNAME and SRV targets.
+ */
     static ReplyChange targets(Renaming renaming) {
         return reply ->
                 reply.withEach(record ->
@@ -46,7 +55,6 @@ interface ReplyChange {
                                 .orElse(record));
     }
 
-    /** Keeps TTLs within limits, in seconds. */
     static ReplyChange ttl(long min, long max) {
         return reply ->
                 reply.withEach(record -> record.withTtl(Math.clamp(record.ttl(), min, max)));

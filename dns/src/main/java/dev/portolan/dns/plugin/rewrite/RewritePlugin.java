@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies rules in their order to a query, and what they ask for in the other order to its reply.
+ * The {@code rewrite} plugin: applies its rules to the query in order, and their response rewrites in reverse order.
  */
 final class RewritePlugin implements Plugin {
     private static final String NAME = "rewrite";
@@ -59,13 +59,17 @@ final class RewritePlugin implements Plugin {
         }
     }
 
-    /** An alias may lead to a block that asks other servers. */
+    /**
+ * Resolving a rewritten CNAME target may reach a server block that forwards upstream.
+ */
     @Override
     public boolean mayBlock() {
         return rules.stream().anyMatch(rule -> rule.step() instanceof AliasStep);
     }
 
-    /** Clients that vary the case of a question look for the very same in the answer. */
+    /**
+ * Restores the letter case of the query name in owner names, for clients that randomize it (DNS 0x20).
+ */
     private static Reply inCaseOf(DomainName asked, Reply reply) {
         return reply.withEach(
                 record -> record.owner().equals(asked) ? record.withOwner(asked) : record);

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code rewrite [continue|stop] FIELD [TYPE] FROM TO [OPTIONS]}, as often as there are rules. */
+/**
+ * Parses the Corefile directive {@code rewrite [continue|stop] FIELD [TYPE] FROM TO [OPTIONS]}. Each occurrence defines one rule.
+ */
 public final class RewriteSetup implements PluginSetup {
     @Override
     public String name() {
@@ -26,13 +28,15 @@ public final class RewriteSetup implements PluginSetup {
         return Optional.of(new RewritePlugin(rules));
     }
 
-    /** A rule may stand in braces and then have several lines; where they end means nothing. */
+    /**
+ * Flattens a rule into tokens. A rule in braces may span several lines, and the line breaks have no meaning.
+ */
     private static List<Token> words(Directive directive) {
         List<Token> words = new ArrayList<>(directive.args());
         for (Directive line : directive.block()) {
             if (directive.args().size() > 1 || !line.block().isEmpty()) {
                 throw line.problem(
-                        "a rule stands on the line of rewrite or in braces, not in both");
+                        "write the rule either on the rewrite line or in braces, not both");
             }
             words.add(line.name());
             words.addAll(line.args());

@@ -3,20 +3,20 @@ package dev.portolan.dns.plugin.rewrite;
 import java.util.Optional;
 
 /**
- * One rule of the directive.
- *
- * @param goesOn whether the rules after it apply too where it does
+ * One rule of the {@code rewrite} plugin.
+ * @param goesOn whether later rules are still evaluated after this one matches
  */
 record Rule(boolean goesOn, Step step) {
-    /** What a rule does. Safe for use by many threads. */
+    /**
+ * The matching and rewriting logic of a rule. Implementations are thread-safe.
+ */
     @FunctionalInterface
     interface Step {
         /**
-         * Changes the query.
-         *
-         * @return what is to be done to the reply; empty where the rule does not apply
-         * @throws IllegalArgumentException when the query would ask for what is no domain name
-         */
+ * Rewrites the query if it matches.
+ * @return the rewrite to apply to the response, or empty if the rule does not match
+ * @throws IllegalArgumentException if the rewritten query name is invalid
+ */
         Optional<ReplyChange> apply(Draft draft);
     }
 }

@@ -14,7 +14,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Reads one rule from its words. */
+/**
+ * Parses one rewrite rule from its Corefile tokens.
+ */
 final class RuleReader {
     private static final long MOST_SECONDS = Integer.MAX_VALUE;
     private static final int HIGHEST_CODE = 23;
@@ -47,7 +49,7 @@ final class RuleReader {
             case "ttl" -> ttl(field, args);
             case "rcode" -> code(field, args);
             case "cname" -> alias(field, args);
-            case "answer" -> throw Words.problem(field, "a rule begins with name, not with answer");
+            case "answer" -> throw Words.problem(field, "an answer rewrite must follow a name rule");
             default -> throw Words.problem(field, "invalid rule type \"" + field.text() + "\"");
         };
     }
@@ -86,7 +88,9 @@ final class RuleReader {
         return known(word, RecordClass.named(word.text().toUpperCase(Locale.ROOT)), "class");
     }
 
-    /** {@code [TYPE] NAME SECONDS|MIN-MAX}. */
+    /**
+ * Parses {@code ttl [TYPE] NAME SECONDS|MIN-MAX}.
+ */
     private static Rule.Step ttl(Token field, List<Token> args) {
         count(field, args, 2, 3);
         NamePattern pattern = pattern(args, 1);
@@ -96,7 +100,7 @@ final class RuleReader {
         String last = limits.text().substring(dash + 1);
         long max = dash >= 0 && last.isEmpty() ? MOST_SECONDS : seconds(limits, last);
         if (min > max) {
-            throw Words.problem(limits, "invalid TTL '" + limits.text() + "': from more to less");
+            throw Words.problem(limits, "invalid TTL '" + limits.text() + "': the minimum exceeds the maximum");
         }
         return onReply(pattern, ReplyChange.ttl(min, max));
     }
@@ -117,7 +121,9 @@ final class RuleReader {
         throw Words.problem(word, "invalid TTL '" + word.text() + "' for a ttl rule");
     }
 
-    /** {@code [TYPE] NAME CODE CODE}. */
+    /**
+ * Parses {@code rcode [TYPE] NAME FROM TO}.
+ */
     private static Rule.Step code(Token field, List<Token> args) {
         count(field, args, 3, 4);
         NamePattern pattern = pattern(args, 2);
@@ -138,13 +144,17 @@ final class RuleReader {
                 () -> Words.problem(word, "\"" + word.text() + "\" is not a " + what));
     }
 
-    /** A rule that leaves the query alone. */
+    /**
+ * Returns an operation that matches on the query name but rewrites only the response.
+ */
     private static Rule.Step onReply(NamePattern pattern, ReplyChange change) {
         Optional<ReplyChange> applied = Optional.of(change);
         return draft -> pattern.matches(draft.name()) ? applied : Optional.empty();
     }
 
-    /** {@code [TYPE] TARGET TARGET}. */
+    /**
+ * Parses {@code cname [TYPE] FROM TO}.
+ */
     private static Rule.Step alias(Token field, List<Token> args) {
         count(field, args, 2, 3);
         NamePattern pattern = pattern(args, 1);
@@ -152,10 +162,9 @@ final class RuleReader {
     }
 
     /**
-     * The pattern before the last arguments.
-     *
-     * @param after how many arguments follow it
-     */
+ * Parses the leading {@code [TYPE] NAME} of a rule. The default type is exact.
+ * @param after the number of arguments that follow NAME
+ */
     private static NamePattern pattern(List<Token> args, int after) {
         Token name = args.get(args.size() - after - 1);
         return args.size() == after + 1
@@ -173,9 +182,7 @@ final class RuleReader {
             default ->
                     throw Words.problem(
                             type,
-                            "names match exact, prefix, suffix, substring or regex, not \""
-                                    + type.text()
-                                    + "\"");
+                            "unknown match type \"" + type.text() + "\": use exact, prefix, suffix, substring or regex");
         };
     }
 
@@ -184,7 +191,7 @@ final class RuleReader {
         if (groups >= 0 && Replacement.places(name.text()) > groups) {
             throw Words.problem(
                     name,
-                    "\"%s\" has more places than its regular expression has groups (%d)"
+                    "\"%s\" has more placeholders than its regular expression has groups (%d)"
                             .formatted(name.text(), groups));
         }
         return new Replacement(normal(name), groups);
@@ -198,7 +205,9 @@ final class RuleReader {
         }
     }
 
-    /** In lower case and with the last dot, as CoreDNS has names even where they are parts. */
+    /**
+ * Converts to lower case and adds the trailing dot. CoreDNS does this even for prefixes and substrings.
+ */
     static String normal(Token name) {
         String text = lower(name);
         return text.endsWith(".") ? text : text + ".";

@@ -4,7 +4,9 @@ import dev.portolan.dns.wire.DomainName;
 
 import org.jspecify.annotations.Nullable;
 
-/** A name that patterns are held against. Its text is made once, and only where one needs it. */
+/**
+ * A domain name that rewrite patterns are matched against. The text form is computed lazily and shared by all rules.
+ */
 final class Subject {
     private final DomainName name;
     private @Nullable String text;
@@ -17,7 +19,9 @@ final class Subject {
         return name;
     }
 
-    /** In lower case, with the last dot. */
+    /**
+ * Returns the name in lower case, with the trailing dot.
+ */
     String text() {
         if (text == null) {
             text = name.lowerCase();

@@ -1,4 +1,6 @@
-/** The plugin {@code rewrite}: changes queries on their way in and replies on their way out. */
+/**
+ * The {@code rewrite} plugin, which modifies incoming queries and outgoing responses.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.rewrite;
 

@@ -14,7 +14,9 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** {@code root FOLDER}. */
+/**
+ * Parses the Corefile directive {@code root DIRECTORY}, the base for relative paths in a server block.
+ */
 public final class RootSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(RootSetup.class);
 
@@ -36,7 +38,7 @@ public final class RootSetup implements PluginSetup {
             } catch (InvalidPathException e) {
                 throw Words.problem(
                         directive.args().getFirst(),
-                        "\"" + word + "\" is not the name of a folder");
+                        "\"" + word + "\" is not a valid directory path");
             }
         }
         return Optional.empty();

@@ -1,4 +1,6 @@
-/** The plugin {@code root}: where relative file names of a server block begin. */
+/**
+ * The {@code root} plugin, which sets the base directory for relative paths in a server block.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.root;
 

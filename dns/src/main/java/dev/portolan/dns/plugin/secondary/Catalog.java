@@ -11,18 +11,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads catalogue zones (RFC 9432). */
+/**
+ * Extracts the member zones from a catalog zone (RFC 9432).
+ */
 final class Catalog {
     private static final byte[] VERSION = {1, '2'};
 
     private Catalog() {}
 
     /**
-     * The zones that a catalogue lists, each with the node of the catalogue that names it.
-     *
-     * @param allowed only zones that are one of these or lie within one (RFC 9432 §7)
-     * @return nothing where the zone is no catalogue of version 2 (RFC 9432 §4.2.1)
-     */
+ * Maps each member zone to its member node, the owner name of the PTR record that lists it.
+ * @param allowed the domains to which member zones are restricted (RFC 9432 §7)
+ * @return empty if the zone is not a version 2 catalog (RFC 9432 §4.2.1)
+ */
     static Optional<Map<DomainName, DomainName>> members(Zone catalog, List<DomainName> allowed) {
         DomainName version = DomainName.below(catalog.origin(), "version");
         DomainName zones = DomainName.below(catalog.origin(), "zones");

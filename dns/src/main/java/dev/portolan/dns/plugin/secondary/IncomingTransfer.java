@@ -26,8 +26,9 @@ final class IncomingTransfer implements ZoneTransferIn.ZoneTransferHandler {
     private long retainedBytes;
 
     /**
-     * @param maxBytes the most heap that the records may take
-     */
+ * Creates an empty transfer.
+ * @param maxBytes the limit on the heap that the received records may occupy
+ */
     IncomingTransfer(long maxBytes) {
         this.maxBytes = maxBytes;
     }

@@ -22,31 +22,28 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A server that zones are copied from. Its methods wait for it. */
+/**
+ * A primary name server from which zones are transferred. Calls block until the server responds.
+ */
 interface Primary {
-    /** Where it is. */
     InetSocketAddress address();
 
     /**
-     * The serial of the version that it has.
-     *
-     * @throws IOException when it does not say so in time
-     */
+ * Returns the primary's current SOA serial.
+ * @throws IOException if the primary does not return an SOA record in time
+ */
     long serial(DomainName zone) throws IOException;
 
     /**
-     * The whole zone (RFC 5936), made of the version that there is and its changes where the server
-     * has them (RFC 1995).
-     *
-     * @throws IOException when it does not give it
-     */
+ * Fetches the current zone: by IXFR (RFC 1995) if a previous version is given and the primary has the changes, and otherwise by AXFR (RFC 5936).
+ * @throws IOException if the transfer fails or is refused
+ */
     Zone transfer(DomainName zone, Optional<Zone> before) throws IOException;
 
     /**
-     * A name server in the network.
-     *
-     * @param key that questions to it are signed with
-     */
+ * A primary that is reached over the network.
+ * @param key the TSIG key for signing requests, if any
+ */
     record Server(InetSocketAddress address, Optional<TSIG> key) implements Primary {
         private static final Logger log = LoggerFactory.getLogger(Server.class);
         private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
@@ -88,7 +85,9 @@ interface Primary {
             return run(ZoneTransferIn.newAXFR(name, address, key.orElse(null))).whole(zone);
         }
 
-        /** A server without the changes gives the whole zone instead. */
+        /**
+ * Requests an IXFR. A primary that lacks the history sends the full zone instead.
+ */
         private Zone changed(DomainName zone, Zone before) throws IOException {
             long serial = before.timers().serial();
             return run(ZoneTransferIn.newIXFR(
@@ -104,7 +103,7 @@ interface Primary {
                 return incoming;
             } catch (ZoneTransferException e) {
                 throw new IOException(
-                        "no transfer of %s from %s: %s"
+                        "cannot transfer %s from %s: %s"
                                 .formatted(transfer.getName(), address, e.getMessage()),
                         e);
             }

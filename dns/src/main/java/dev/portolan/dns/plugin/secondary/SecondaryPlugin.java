@@ -12,12 +12,17 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers from copied zones, and takes word of their changes (RFC 1996) from their primaries. */
+/**
+ * The {@code secondary} plugin: answers from transferred zones, and refreshes a zone when one of its primaries sends a NOTIFY (RFC 1996).
+ */
 final class SecondaryPlugin implements Plugin {
     private static final int NOTIFY = 4;
 
     private final List<Served> directives;
 
+/**
+ * The zones of one {@code secondary} directive, and the responder configured for them.
+ */
     record Served(ZoneCopies copies, ZoneReplies replies) {}
 
     SecondaryPlugin(List<Served> directives) {
@@ -48,7 +53,7 @@ final class SecondaryPlugin implements Plugin {
                 copies.settings().primaries().stream()
                         .anyMatch(primary -> primary.address().getAddress().equals(client));
         if (!isPrimary || !copy.origin().equals(request.query().name())) {
-            return Reply.failure(ResponseCode.REFUSED, name(), "notified by " + client);
+            return Reply.failure(ResponseCode.REFUSED, name(), "refused NOTIFY from " + client + ": not a primary of this zone");
         }
         copies.refresh(copy);
         return Reply.bare(ResponseCode.NOERROR, Flags.AUTHORITATIVE, name(), "")

@@ -21,8 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code secondary [ZONES...] { transfer from ADDRESS...; key NAME [ALGORITHM]; catalog
- * [DOMAINS...]; fallthrough [ZONES...] }}, as often as there are primaries.
+ * Parses the Corefile directive {@code secondary [ZONES...] { transfer from ADDRESS...; key NAME [ALGORITHM]; catalog [DOMAINS...]; fallthrough [ZONES...] }}, which may be repeated for zones with different primaries.
  */
 public final class SecondarySetup implements PluginSetup {
     private static final int DNS_PORT = 53;
@@ -76,7 +75,7 @@ public final class SecondarySetup implements PluginSetup {
 
     private static List<InetSocketAddress> servers(Directive line) {
         if (line.args().size() < 2 || !line.args().getFirst().text().equals("from")) {
-            throw line.problem("transfer from ADDRESS... is what can stand here");
+            throw line.problem("expected: transfer from ADDRESS...");
         }
         List<InetSocketAddress> servers = new ArrayList<>();
         for (Token word : line.args().subList(1, line.args().size())) {
@@ -92,7 +91,9 @@ public final class SecondarySetup implements PluginSetup {
         return servers;
     }
 
-    /** Several lines add up; one without domains allows everything. */
+    /**
+ * Adds the domains of a {@code catalog} line to those of earlier lines. A line without domains allows all member zones.
+ */
     private static List<DomainName> members(
             SetupInput input, Directive line, Optional<List<DomainName>> before) {
         if (line.args().isEmpty()) {

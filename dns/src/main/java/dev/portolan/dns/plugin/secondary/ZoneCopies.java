@@ -15,15 +15,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The copies of one directive: the zones that it names and, where it has {@code catalog}, the
- * members of these (RFC 9432). Each has a thread of its own between {@link #start} and {@link
- * #close}.
+ * The zones of one {@code secondary} directive: the configured zones and, with {@code catalog}, their member zones (RFC 9432). Each zone has its own refresh thread between {@link #start} and {@link #close}.
  */
 final class ZoneCopies implements AutoCloseable {
     /**
-     * Refreshes are spread over this many milliseconds, so that not all zones are asked for at
-     * once.
-     */
+ * The limit of the random delay that keeps zones from refreshing at the same time.
+ */
     private static final int JITTER = 2000;
 
     private final Settings settings;
@@ -31,7 +28,9 @@ final class ZoneCopies implements AutoCloseable {
     private final ZoneChanges changes;
     private final Map<ZoneCopy, Running> running = new HashMap<>();
 
-    /** By catalogue: its members, with the node of the catalogue that names each. */
+    /**
+ * Maps each catalog zone to its member zones, and each member zone to its member node.
+ */
     private final Map<DomainName, Map<DomainName, DomainName>> listed = new HashMap<>();
 
     private Map<DomainName, DomainName> memberNodes = Map.of();
@@ -39,11 +38,9 @@ final class ZoneCopies implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * What the directive says.
-     *
-     * @param catalog the domains that members of catalogues may lie in; empty where the zones are
-     *     no catalogues
-     */
+ * The parsed options of the directive.
+ * @param catalog the domains to which member zones are restricted, or empty if the zones are not catalogs
+ */
     record Settings(
             List<DomainName> zones, List<Primary> primaries, Optional<List<DomainName>> catalog) {}
 
@@ -71,7 +68,9 @@ final class ZoneCopies implements AutoCloseable {
         return this;
     }
 
-    /** Has a zone refreshed now. */
+    /**
+ * Wakes the zone's refresh thread.
+ */
     synchronized void refresh(ZoneCopy copy) {
         Running asked = running.get(copy);
         if (asked != null) {
@@ -99,10 +98,8 @@ final class ZoneCopies implements AutoCloseable {
     }
 
     /**
-     * Begins with zones that catalogues list now and ends those that none lists any more. A zone
-     * that is listed by another record than before is a new one (RFC 9432 §5.4); a catalogue that
-     * is none changes nothing (§5.1).
-     */
+ * Starts newly listed member zones, and stops the ones that no catalog lists any more. A zone whose member node changed is reset (RFC 9432 §5.4). A broken catalog is ignored (§5.1).
+ */
     private synchronized void takeMembers(Zone catalog, List<DomainName> allowed) {
         Optional<Map<DomainName, DomainName>> members = Catalog.members(catalog, allowed);
         if (isClosed || members.isEmpty()) {
@@ -158,7 +155,9 @@ final class ZoneCopies implements AutoCloseable {
                 });
     }
 
-    /** An interrupt alone might get lost in a transfer. */
+    /**
+ * Returns true while the zone is still served. The refresh loop checks this because a transfer may swallow an interrupt.
+ */
     private boolean isWanted(ZoneCopy copy) {
         return !isClosed && table.get(copy.origin()).filter(copy::equals).isPresent();
     }

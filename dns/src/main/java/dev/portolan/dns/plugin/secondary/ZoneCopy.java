@@ -15,9 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A zone that is copied from the first of its primaries that answers, looked after as its SOA
- * record wants it, and given up when none has answered for too long (RFC 1035 §3.3.13). One thread
- * refreshes, many read.
+ * A zone that is transferred from the first primary that responds, and maintained according to the refresh, retry and expire timers of its SOA record (RFC 1035 §3.3.13). One thread refreshes; any thread may read.
  */
 final class ZoneCopy {
     static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
@@ -32,7 +30,9 @@ final class ZoneCopy {
     private volatile Optional<Copied> copied = Optional.empty();
     private Duration firstPause = SHORTEST_PAUSE;
 
-    /** What there is, and when a primary has last said that it is current. */
+    /**
+ * A zone version, and the time at which a primary last confirmed it.
+ */
     private record Copied(Zone zone, Instant confirmed) {
         boolean isExpired(Instant now) {
             return now.isAfter(confirmed.plusSeconds(zone.timers().expire()));
@@ -40,8 +40,9 @@ final class ZoneCopy {
     }
 
     /**
-     * @param changed is told of every new version
-     */
+ * Creates a zone that has no data yet.
+ * @param changed called with every new version
+ */
     ZoneCopy(
             DomainName origin,
             List<Primary> primaries,
@@ -57,7 +58,9 @@ final class ZoneCopy {
         return origin;
     }
 
-    /** The zone, unless it has not been copied yet or has expired. */
+    /**
+ * Returns the zone, or empty if it has not been transferred yet or has expired.
+ */
     Optional<Zone> zone() {
         Optional<Copied> now = copied;
         return now.isEmpty() || now.get().isExpired(clock.instant())
@@ -66,10 +69,9 @@ final class ZoneCopy {
     }
 
     /**
-     * Asks for a newer version and copies it.
-     *
-     * @return when to ask again
-     */
+ * Transfers the zone if a primary has a newer serial.
+ * @return the delay until the next refresh
+ */
     Duration refresh() {
         for (Primary primary : primaries) {
             try {

@@ -1,4 +1,6 @@
-/** The plugin {@code secondary}: zones that are copied from other servers. */
+/**
+ * The {@code secondary} plugin, which serves zones transferred from primary name servers.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.secondary;
 

@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code sign DBFILE [ZONES...] { key file|directory KEY...; directory DIR }}. */
+/**
+ * Parses the Corefile directive {@code sign DBFILE [ZONES...] { key file|directory KEY...; directory DIR }} and registers a signing task for each zone.
+ */
 public final class SignSetup implements PluginSetup {
     private static final String DIRECTORY = "/var/lib/coredns";
 
@@ -70,7 +72,9 @@ public final class SignSetup implements PluginSetup {
         return files;
     }
 
-    /** {@code key file KEY...} or {@code key directory DIR...}. */
+    /**
+ * Reads the keys named by {@code key file KEY...} or {@code key directory DIR...}.
+ */
     private static List<SigningKey> keys(Directive line, DomainName zone, SetupInput input) {
         if (line.args().size() < 2) {
             throw line.wrongArguments();
@@ -82,11 +86,11 @@ public final class SignSetup implements PluginSetup {
                 switch (line.args().getFirst().text()) {
                     case "file" -> keys.add(key(path));
                     case "directory" -> {
-                        for (Path file : files(path, zone)) {
+                        for (Path file : findKeyFiles(path, zone)) {
                             keys.add(key(file));
                         }
                     }
-                    default -> throw line.problem("key needs file or directory");
+                    default -> throw line.problem("expected: key file KEY... or key directory DIR...");
                 }
             } catch (IOException | IllegalArgumentException e) {
                 throw Words.problem(word, String.valueOf(e.getMessage()));
@@ -95,7 +99,7 @@ public final class SignSetup implements PluginSetup {
         return keys;
     }
 
-    private static List<Path> files(Path directory, DomainName zone) throws IOException {
+    private static List<Path> findKeyFiles(Path directory, DomainName zone) throws IOException {
         List<Path> files = new ArrayList<>();
         try (DirectoryStream<Path> found =
                 Files.newDirectoryStream(directory, "K" + zone.lowerCase() + "+*.key")) {

@@ -26,11 +26,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * A signed copy of a zone file that is made anew before its signatures are too old. The times vary,
- * so that not all zones are signed at once.
- *
- * @param source the zone without signatures
- * @param target the copy
+ * Maintains a DNSSEC-signed copy of a zone file, and re-signs it before the signatures expire. Validity periods are jittered so that zones are not all re-signed at once.
+ * @param source the unsigned zone file
+ * @param target the signed copy
  */
 record SignedFile(
         DomainName zone,
@@ -53,7 +51,9 @@ record SignedFile(
         keys = List.copyOf(keys);
     }
 
-    /** Signs now if that is due, and then whenever it is, until closed. */
+    /**
+ * Signs the zone if necessary, then checks periodically until the result is closed.
+ */
     AutoCloseable start() {
         renew();
         Thread thread = Thread.ofVirtual().name("dns-sign").start(this::keepRenewing);
@@ -71,7 +71,9 @@ record SignedFile(
         }
     }
 
-    /** A zone that cannot be signed stays as it is. */
+    /**
+ * Signs the zone if necessary. A failure is logged and leaves the signed copy unchanged.
+ */
     void renew() {
         try {
             Optional<String> reason = reason();
@@ -89,7 +91,9 @@ record SignedFile(
         }
     }
 
-    /** Why it is to be signed now; only the signature of the SOA is looked at. */
+    /**
+ * Returns the reason why the zone must be signed now, or empty if it need not be. Only the SOA record's signature is checked.
+ */
     Optional<String> reason() throws IOException {
         Instant now = clock.instant();
         try {

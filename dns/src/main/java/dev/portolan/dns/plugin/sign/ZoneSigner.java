@@ -23,8 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Makes a signed zone (RFC 4035 §2) of one that is not: keys, signatures, NSEC records, and what
- * the parent wants to know (RFC 7344). Pure.
+ * Signs a zone (RFC 4035 §2) by adding DNSKEY, RRSIG and NSEC records, and CDS and CDNSKEY records for the parent (RFC 7344). Does no I/O.
  */
 final class ZoneSigner {
     private final SOARecord soa;
@@ -32,7 +31,9 @@ final class ZoneSigner {
     private final Instant inception;
     private final Instant expiration;
 
-    /** In canonical order, so that each name is followed by the next one (RFC 4034 §6.1). */
+    /**
+ * Sorted in canonical order, which is the order of the NSEC chain (RFC 4034 §6.1).
+ */
     private final TreeMap<Name, TreeMap<Integer, RRset>> names = new TreeMap<>();
 
     private ZoneSigner(
@@ -44,13 +45,12 @@ final class ZoneSigner {
     }
 
     /**
-     * The records of the signed zone, its SOA first.
-     *
-     * @param zone the records of the zone; those that signing makes are replaced
-     * @param serial that the signed zone gets
-     * @throws IllegalArgumentException where the zone has no SOA
-     * @throws DNSSEC.DNSSECException where a key cannot sign
-     */
+ * Returns the records of the signed zone, starting with the SOA.
+ * @param zone the input records; any that signing generates are replaced
+ * @param serial the SOA serial of the signed zone
+ * @throws IllegalArgumentException if the zone has no SOA
+ * @throws DNSSEC.DNSSECException if signing with a key fails
+ */
     static List<Record> sign(
             List<Record> zone,
             List<SigningKey> keys,
@@ -153,7 +153,9 @@ final class ZoneSigner {
         return signed;
     }
 
-    /** What there is at a name once it is signed. */
+    /**
+ * Returns the types for the bitmap of a name's NSEC record.
+ */
     private int[] types(Name name) {
         boolean cut = isCut(name);
         IntStream there =
@@ -167,12 +169,16 @@ final class ZoneSigner {
         return names.getOrDefault(name, new TreeMap<>());
     }
 
-    /** Whether another zone begins there. */
+    /**
+ * Returns true if the name is a delegation point.
+ */
     private boolean isCut(Name name) {
         return !name.equals(soa.getName()) && sets(name).containsKey(Type.NS);
     }
 
-    /** Whether a name belongs to another zone: glue. */
+    /**
+ * Returns true if the name lies inside a delegated zone, as glue does.
+ */
     private boolean isBelowCut(Name name) {
         for (Name parent = name;
                 !parent.equals(soa.getName()) && parent.labels() > soa.getName().labels(); ) {

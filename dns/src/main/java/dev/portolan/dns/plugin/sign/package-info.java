@@ -1,4 +1,6 @@
-/** The plugin {@code sign}: signs zone files, for {@code file} and {@code auto} to serve. */
+/**
+ * The {@code sign} plugin, which signs zone files with DNSSEC for the {@code file} and {@code auto} plugins to serve.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.sign;
 

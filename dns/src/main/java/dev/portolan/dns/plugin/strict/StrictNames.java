@@ -10,27 +10,23 @@ import dev.portolan.dns.wire.ResponseCode;
 import java.util.List;
 
 /**
- * Puts right what CoreDNS says of the names of clusters: a name exists for all types or for none
- * (RFC 2308 §2), it exists where there is one below it (RFC 8020 §2), and ports have underscores
- * (RFC 2782) and SRV records alone.
- *
- * @param zone that the names lie in
- * @param clusterSet whether endpoints have the name of their cluster before that of the service
- * @param names as CoreDNS has them
+ * Corrects CoreDNS-compatible service discovery responses to follow the RFCs. A name exists for all types or for none (RFC 2308 §2), empty non-terminals exist (RFC 8020 §2), and port names require underscores (RFC 2782) and have only SRV records.
+ * @param clusterSet whether endpoint names include a cluster label, as in {@code HOSTNAME.CLUSTER.SERVICE}
+ * @param names the resolver whose responses are corrected
  */
 public record StrictNames(DomainName zone, boolean clusterSet, Names names) {
     private static final DomainName REVERSE = DomainName.parse("arpa.");
 
-    /** The names of a zone as CoreDNS has them. */
+    /**
+ * A resolver for one zone that answers exactly as CoreDNS does.
+ */
     public interface Names {
         Reply answer(Query query);
 
         /**
-         * Whether there are names below {@code FIRST.SERVICE.NAMESPACE.svc}: ports of a protocol,
-         * or endpoints in a cluster.
-         *
-         * @param labels these four, in lower case
-         */
+ * Returns true if names exist below {@code FIRST.SERVICE.NAMESPACE.svc}: the ports of a protocol, or the endpoints of a cluster.
+ * @param labels the four labels, in lower case
+ */
         boolean isAboveOthers(List<String> labels);
     }
 
@@ -42,7 +38,8 @@ public record StrictNames(DomainName zone, boolean clusterSet, Names names) {
             return reply;
         }
         if (zone.isWithin(REVERSE)) {
-            // Whether there is an address below a part of one takes too long to find out.
+            // Searching for addresses below a partial reverse name is too slow, so assume that some
+            // exist.
             return reply.code() == ResponseCode.NXDOMAIN
                             && ReverseZones.addressOf(query.name()).isEmpty()
                     ? reply.withCode(ResponseCode.NOERROR)
@@ -79,12 +76,16 @@ public record StrictNames(DomainName zone, boolean clusterSet, Names names) {
         };
     }
 
-    /** Whether the name exists for a type, be it without records. */
+    /**
+ * Returns true if a query of this type yields NOERROR, with or without records.
+ */
     private boolean has(Query query, int type) {
         return names.answer(query.about(query.name(), type)).code() == ResponseCode.NOERROR;
     }
 
-    /** For SOA, CoreDNS has that there is nothing at every name below the zone. */
+    /**
+ * Builds a NODATA or NXDOMAIN response from a query that always yields NODATA in CoreDNS: SOA below the apex, or HINFO at the apex.
+ */
     private Reply nothing(Query query, boolean exists) {
         Reply nothing =
                 query.name().equals(zone)

@@ -7,7 +7,9 @@ import dev.portolan.dns.zone.Rules;
 
 import java.util.Optional;
 
-/** {@code strict}: the other plugins of the block follow the RFCs where CoreDNS does not. */
+/**
+ * Parses the Corefile directive {@code strict}, which makes the other plugins of the server block follow the RFCs where CoreDNS does not.
+ */
 public final class StrictSetup implements PluginSetup {
     @Override
     public String name() {

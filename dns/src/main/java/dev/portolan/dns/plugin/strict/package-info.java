@@ -1,4 +1,6 @@
-/** The plugin {@code strict}: the RFCs' answers where CoreDNS has others. */
+/**
+ * The {@code strict} plugin, which makes other plugins follow the RFCs where CoreDNS deviates from them.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.strict;
 

@@ -10,16 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one directive says.
- *
- * @param recordClass that is answered, or ANY
- * @param type that is answered, or ANY
- * @param patterns of which a name has to match one; none for all names
- * @param variables worked out in this order
- * @param conditions that all have to be true
- * @param error to tell beside the code
- * @param fallthrough zones whose names are handed on where no pattern matches or a condition is
- *     false
+ * A parsed {@code template} directive.
+ * @param recordClass the query class to match, or ANY
+ * @param type the query type to match, or ANY
+ * @param patterns the query name must match one of these; an empty list matches all names
+ * @param variables the {@code var} lines, evaluated in order
+ * @param conditions the {@code expr} lines, which must all be true
+ * @param error the Extended DNS Error to attach, if any
+ * @param fallthrough the zones in which a query passes on if no pattern matches or a condition is false
  */
 record Definition(
         int recordClass,

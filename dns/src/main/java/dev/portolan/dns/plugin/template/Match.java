@@ -20,8 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A query that fits a definition: what expressions and templates are worked out for. Belongs to one
- * query and its thread.
+ * A query that matched a {@code template} directive. Serves as the context of its expressions and as the data ({@code .Name}, {@code .Group} and so on) of its Go templates. Not thread-safe.
  */
 final class Match implements Fields {
     private final Request request;
@@ -33,10 +32,11 @@ final class Match implements Fields {
     private @Nullable Map<String, Object> groups;
 
     /**
-     * @param asked with the class and the type that are answered, where the client wants any
-     * @param parts what the expression and its groups have matched
-     * @param names the groups that have one
-     */
+ * Creates a match.
+ * @param asked the query, with a class or type of ANY replaced by the directive's
+ * @param parts the whole regex match, followed by its capture groups
+ * @param names the indexes of the named capture groups
+ */
     private Match(
             Request request,
             String zone,
@@ -50,14 +50,17 @@ final class Match implements Fields {
         this.names = names;
     }
 
-    /** Of a definition without an expression. */
+    /**
+ * Creates a match for a directive without a {@code match} line.
+ */
     static Match ofAll(Request request, String zone, Query asked) {
         return new Match(request, zone, asked, List.of(asked.name().lowerCase()), Map.of());
     }
 
     /**
-     * @param found has just found something in the name
-     */
+ * Creates a match with regex captures.
+ * @param found a matcher that has just matched the query name
+ */
     static Match of(Request request, String zone, Query asked, Matcher found) {
         List<String> parts = new ArrayList<>(found.groupCount() + 1);
         for (int group = 0; group <= found.groupCount(); group++) {
@@ -70,7 +73,9 @@ final class Match implements Fields {
         return request;
     }
 
-    /** The zone of the definition, in lower case. */
+    /**
+ * Returns the directive's zone that contains the query name, in lower case.
+ */
     String zone() {
         return zone;
     }
@@ -87,12 +92,16 @@ final class Match implements Fields {
         variables.put(variable, value);
     }
 
-    /** The value of a variable that has been kept. */
+    /**
+ * Returns the value of a variable, which must have been set.
+ */
     Object variable(String name) {
         return Optional.ofNullable(variables.get(name)).orElseThrow();
     }
 
-    /** What a group has matched, by its name or number. */
+    /**
+ * Returns the text of a capture group by name or number, or an empty string if there is none.
+ */
     String group(Object key) {
         return String.valueOf(groups().getOrDefault(key.toString(), ""));
     }
@@ -144,7 +153,9 @@ final class Match implements Fields {
         };
     }
 
-    /** Of the message there are the header and the question. */
+    /**
+ * Resolves a field of {@code .Message}. Only the header and the question are available.
+ */
     private Optional<Object> messageField(String name) {
         Query query = request.query();
         return switch (name) {

@@ -17,7 +17,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** A record that is written out for each query; one that is always the same is read once. */
+/**
+ * A Go template that produces one resource record per query. A template without actions is parsed into a record only once.
+ */
 final class RecordTemplate {
     private static final long DEFAULT_TTL = 3600;
 
@@ -29,7 +31,9 @@ final class RecordTemplate {
         this.constant = template.constant().flatMap(RecordTemplate::readable);
     }
 
-    /** A text that is no record is found out by the first query, as in CoreDNS. */
+    /**
+ * Returns empty for an invalid record. As in CoreDNS, the error is reported at query time.
+ */
     private static Optional<ResourceRecord> readable(String text) {
         try {
             return Optional.of(read(text));
@@ -38,15 +42,18 @@ final class RecordTemplate {
         }
     }
 
-    /** Whether it may be an alias, which leads to further questions. */
+    /**
+ * Returns true if the record may be a CNAME, whose target needs another lookup.
+ */
     boolean mayBeAlias() {
         return template.toString().toUpperCase(Locale.ROOT).contains("CNAME");
     }
 
     /**
-     * @throws TemplateException when the template has no text for this query
-     * @throws IOException when the text is not a record
-     */
+ * Builds the record for a query.
+ * @throws TemplateException if the template fails to execute
+ * @throws IOException if the output is not a valid record
+ */
     ResourceRecord record(Match match) throws IOException {
         if (constant.isPresent()) {
             return inCaseOf(match, constant.get());
@@ -54,16 +61,17 @@ final class RecordTemplate {
         return inCaseOf(match, read(template.fill(match)));
     }
 
-    /** Clients that vary the case of a question look for the very same in the answer. */
+    /**
+ * Restores the letter case of the query name in the owner name, for clients that randomize it (DNS 0x20).
+ */
     private static ResourceRecord inCaseOf(Match match, ResourceRecord record) {
         DomainName asked = match.request().query().name();
         return record.owner().equals(asked) ? record.withOwner(asked) : record;
     }
 
     /**
-     * A line of a zone file (RFC 1035 §5.1), with names below the root; TTL and class may be left
-     * out and stand in any order.
-     */
+ * Parses a zone file line (RFC 1035 §5.1) with the root as origin. TTL and class are optional and may appear in either order.
+ */
     private static ResourceRecord read(String text) throws IOException {
         var words = new Tokenizer(text);
         Name owner = words.getName(Name.root);
@@ -93,7 +101,9 @@ final class RecordTemplate {
         }
     }
 
-    /** As it was written. */
+    /**
+ * Returns the source text.
+ */
     @Override
     public String toString() {
         return template.toString();

@@ -7,14 +7,18 @@ import io.micrometer.core.instrument.Tags;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Counts what CoreDNS counts, by its names. */
+/**
+ * The {@code coredns_template_*} counters for matches and failures.
+ */
 final class TemplateMetrics {
     private final MeterRegistry registry;
     private final String view;
     private final Map<Key, Counter> matches = new ConcurrentHashMap<>();
 
     private record Key(String server, String zone, String recordClass, String type) {
-        /** Types without a name share a label, or clients could make any number of them. */
+        /**
+ * Groups unknown query types as {@code other}, so that clients cannot inflate the label's cardinality.
+ */
         static Key of(Match match) {
             String type = match.type();
             return new Key(
@@ -31,8 +35,9 @@ final class TemplateMetrics {
     }
 
     /**
-     * @param view of the server block, by name
-     */
+ * Creates the counters.
+ * @param view the name of the server block's view
+ */
     TemplateMetrics(MeterRegistry registry, String view) {
         this.registry = registry;
         this.view = view;

@@ -23,7 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers by the first definition that a query fits. */
+/**
+ * The {@code template} plugin: answers a query from the first {@code template} directive that matches it.
+ */
 final class TemplatePlugin implements Plugin {
     static final String NAME = "template";
 
@@ -40,7 +42,9 @@ final class TemplatePlugin implements Plugin {
         return NAME;
     }
 
-    /** An alias may lead to a block that asks other servers. */
+    /**
+ * Resolving a CNAME target may reach a server block that forwards upstream.
+ */
     @Override
     public boolean mayBlock() {
         return definitions.stream()
@@ -73,8 +77,8 @@ final class TemplatePlugin implements Plugin {
     }
 
     /**
-     * The longest zone that the name is in; empty where the definition is about other questions.
-     */
+ * Returns the rule's longest zone that contains the query name, or empty if the class, type or zone does not match.
+ */
     private static Optional<DomainName> zone(Definition definition, Query query) {
         if (!covers(definition.recordClass(), query.recordClass(), RecordClass.ANY)
                 || !covers(definition.type(), query.type(), RecordType.ANY)) {
@@ -117,7 +121,9 @@ final class TemplatePlugin implements Plugin {
         return Optional.empty();
     }
 
-    /** The match with its variables, where all conditions are true of it. */
+    /**
+ * Evaluates the rule's variables, and returns the match if all conditions are true.
+ */
     private static Optional<Match> wanted(Definition definition, Match match) {
         for (Definition.Variable variable : definition.variables()) {
             match.keep(variable.name(), variable.value().evaluate(match));
@@ -156,7 +162,9 @@ final class TemplatePlugin implements Plugin {
         }
     }
 
-    /** Adds what an alias leads to; true where not all of that came. */
+    /**
+ * Appends the records of a CNAME's target for A and AAAA queries. Returns true if that lookup was truncated.
+ */
     private static boolean follow(
             ResourceRecord record, Request request, List<ResourceRecord> answers) {
         int type = request.query().type();

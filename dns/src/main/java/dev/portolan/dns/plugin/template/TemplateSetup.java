@@ -28,9 +28,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code template CLASS TYPE [ZONES...] { match REGEX...; var NAME EXPRESSION; expr EXPRESSION;
- * answer|additional|authority RECORD...; rcode CODE; ederror CODE [TEXT]; fallthrough [ZONES...]
- * }}.
+ * Parses the Corefile directive {@code template CLASS TYPE [ZONES...] { match REGEX...; var NAME EXPRESSION; expr EXPRESSION; answer|additional|authority RECORD...; rcode CODE; ederror CODE [TEXT]; fallthrough [ZONES...] }}.
  */
 public final class TemplateSetup implements PluginSetup {
     private static final Vocabulary<Match> VOCABULARY =
@@ -59,7 +57,9 @@ public final class TemplateSetup implements PluginSetup {
         return Optional.of(new TemplatePlugin(definitions, metrics));
     }
 
-    /** {@code parseInt TEXT BASE BITS}: a number of at least 0. */
+    /**
+ * Implements the template function {@code parseInt TEXT BASE BITS}, which parses an unsigned integer.
+ */
     private static Object parseInt(List<Object> arguments) {
         if (arguments.size() == 3
                 && arguments.get(0) instanceof String digits
@@ -78,7 +78,9 @@ public final class TemplateSetup implements PluginSetup {
         throw new TemplateException("parseInt takes a string, a base and a number of bits");
     }
 
-    /** Reads one directive. */
+    /**
+ * Parses a single directive.
+ */
     private static final class Reader {
         private final Directive directive;
         private final SetupInput input;
@@ -140,7 +142,7 @@ public final class TemplateSetup implements PluginSetup {
                 case "ederror" -> error = Optional.of(error(line));
                 case "fallthrough" -> fallthrough = input.zonesOrAll(line.args());
                 case "upstream" -> {
-                    // Of old Corefiles: aliases are followed without it.
+                    // Accepted for old Corefiles. CNAMEs are always followed.
                 }
                 default -> throw directive.unknown(line);
             }
@@ -159,10 +161,10 @@ public final class TemplateSetup implements PluginSetup {
             }
             String name = line.args().getFirst().text();
             if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
-                throw line.problem("\"" + name + "\" is not a name for a variable");
+                throw line.problem("\"" + name + "\" is not a valid variable name");
             }
             if (vocabulary.has(name)) {
-                throw line.problem("there is something else that is called " + name);
+                throw line.problem("\"" + name + "\" is already defined as a function or variable");
             }
             List<Token> words = line.args().subList(1, line.args().size());
             Expression<Match> value = expression(line, words);

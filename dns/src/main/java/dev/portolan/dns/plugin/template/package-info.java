@@ -1,4 +1,6 @@
-/** The plugin {@code template}: answers that are written out of the question. */
+/**
+ * The {@code template} plugin, which generates responses from the query with Go templates.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.template;
 

@@ -10,7 +10,9 @@ import dev.portolan.dns.plugin.Words;
 import java.time.Duration;
 import java.util.Optional;
 
-/** {@code timeouts { read DURATION; write DURATION; idle DURATION; maxtcpqueries N }}. */
+/**
+ * Parses the Corefile directive {@code timeouts { read DURATION; write DURATION; idle DURATION; maxtcpqueries N }}.
+ */
 public final class TimeoutsSetup implements PluginSetup {
     private static final Duration SHORTEST = Duration.ofSeconds(1);
     private static final Duration LONGEST = Duration.ofHours(24);
@@ -56,7 +58,9 @@ public final class TimeoutsSetup implements PluginSetup {
         }
     }
 
-    /** A number alone is one of seconds. */
+    /**
+ * Parses a duration. A number without a unit means seconds.
+ */
     private static Duration timeout(Token word) {
         return word.text().matches("[0-9]{1,9}")
                 ? Duration.ofSeconds(Integer.parseInt(word.text()))

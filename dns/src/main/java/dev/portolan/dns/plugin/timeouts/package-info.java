@@ -1,4 +1,6 @@
-/** The plugin {@code timeouts}: changes how long clients over TCP may take. */
+/**
+ * The {@code timeouts} plugin, which configures the timeouts of TCP connections.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.timeouts;
 

@@ -3,17 +3,25 @@ package dev.portolan.dns.plugin.tls;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What is asked of clients' certificates, by CoreDNS's (and Go's) kinds. */
+/**
+ * The values of the {@code client_auth} option, which correspond to Go's {@code tls.ClientAuthType}.
+ */
 public enum ClientAuthentication {
     NOCERT(Asked.NO, false),
-    /** Asked for; any will do, and none. */
+    /**
+ * Requests a client certificate, but neither requires nor verifies it.
+ */
     REQUEST(Asked.IF_THERE, false),
-    /** Any will do. */
+    /**
+ * Requires a client certificate, but does not verify it.
+ */
     REQUIRE(Asked.YES, false),
     VERIFY_IF_GIVEN(Asked.IF_THERE, true),
     REQUIRE_AND_VERIFY(Asked.YES, true);
 
-    /** Whether a certificate is asked for. */
+    /**
+ * Specifies whether the handshake requests or requires a client certificate.
+ */
     public enum Asked {
         NO,
         IF_THERE,
@@ -28,7 +36,9 @@ public enum ClientAuthentication {
         this.verified = verified;
     }
 
-    /** By its word in a Corefile. */
+    /**
+ * Returns the mode for a Corefile keyword, or empty if it is unknown.
+ */
     static Optional<ClientAuthentication> find(String word) {
         for (ClientAuthentication one : values()) {
             if (one.name().toLowerCase(Locale.ROOT).equals(word)) {
@@ -42,7 +52,9 @@ public enum ClientAuthentication {
         return asked;
     }
 
-    /** Whether an authority that we know must have signed it. */
+    /**
+ * Returns true if a client certificate must be signed by a trusted certificate authority.
+ */
     boolean verified() {
         return verified;
     }

@@ -15,10 +15,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * What handshakes use: a server's key with its certificates, and whom it trusts. Never changes.
- *
- * @param keys where {@code key} is from
- * @param context made of key and trust
+ * The private key, certificate chain and trust anchors of a DNS listener. Immutable.
+ * @param keys the factory of the key manager
+ * @param context a JDK context initialized with the key manager and trust manager
  */
 public record Credentials(
         X509ExtendedKeyManager key,
@@ -26,9 +25,10 @@ public record Credentials(
         X509ExtendedTrustManager trust,
         SSLContext context) {
     /**
-     * @param authority who signs clients' certificates; empty for those that the JDK knows
-     * @throws IOException naming the file that cannot be used
-     */
+ * Loads credentials from PEM files.
+ * @param authority the certificate authorities for client certificates, or empty for the JDK's trust store
+ * @throws IOException with the name of the unusable file
+ */
     static Credentials read(
             Path certificate, Path key, Optional<Path> authority, boolean verifiesClients)
             throws IOException {
@@ -41,11 +41,13 @@ public record Credentials(
                     new X509ExtendedKeyManager[] {keyManager}, new TrustManager[] {trust}, null);
             return new Credentials(keyManager, kept(keys), trust, context);
         } catch (GeneralSecurityException e) {
-            throw new IOException("TLS cannot be used: " + e.getMessage(), e);
+            throw new IOException("cannot initialize TLS: " + e.getMessage(), e);
         }
     }
 
-    /** A file that cannot be used is refused, whoever is verified. */
+    /**
+ * Loads a given CA file even if clients are not verified, so that an invalid file is always reported.
+ */
     private static X509ExtendedTrustManager trust(Optional<Path> authority, boolean verifiesClients)
             throws IOException {
         if (authority.isEmpty() && !verifiesClients) {
@@ -55,7 +57,9 @@ public record Credentials(
         return verifiesClients ? known : new TrustsAnybody();
     }
 
-    /** With BoringSSL the key is read once, not for each connection. */
+    /**
+ * Makes BoringSSL parse the key once instead of for every connection.
+ */
     private static KeyManagerFactory kept(KeyManagerFactory keys) {
         return OpenSsl.isAvailable() ? new OpenSslCachingX509KeyManagerFactory(keys) : keys;
     }

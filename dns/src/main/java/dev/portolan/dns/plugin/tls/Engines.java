@@ -20,19 +20,17 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * Makes the server's side of connections: BoringSSL's where there is a build of it for this system,
- * since a handshake costs it a fraction of what it costs the JDK, whose own is used elsewhere.
- *
- * @param credentials what they are made with
- * @param boring empty for the JDK's
+ * Creates server-side TLS engines. Uses BoringSSL if its native library is available, because its handshakes cost a fraction of the JDK's.
+ * @param boring the BoringSSL context, or empty to use the JDK
  */
 record Engines(Credentials credentials, ClientAuthentication clients, Optional<SslContext> boring) {
     private static final Logger log = LoggerFactory.getLogger(Engines.class);
     private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
     /**
-     * @throws IOException when the certificate is of a kind that cannot be used
-     */
+ * Creates a factory for the fastest available TLS implementation.
+ * @throws IOException if the certificate type is not supported
+ */
     static Engines of(Credentials credentials, ClientAuthentication clients) throws IOException {
         if (!OpenSsl.isAvailable()) {
             log.info(
@@ -60,7 +58,9 @@ record Engines(Credentials credentials, ClientAuthentication clients, Optional<S
                 .build();
     }
 
-    /** For one connection; where it counts its references somebody has to release it. */
+    /**
+ * Creates the engine for one connection. The caller must release it if it is reference-counted.
+ */
     SSLEngine newEngine() {
         if (boring.isPresent()) {
             return boring.get().newEngine(ByteBufAllocator.DEFAULT);

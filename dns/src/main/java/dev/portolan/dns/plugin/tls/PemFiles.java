@@ -17,7 +17,9 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Reads certificates and keys as OpenSSL writes them. Every error names the file. */
+/**
+ * Loads certificates and private keys from PEM files. Every error message names the file.
+ */
 public final class PemFiles {
     private PemFiles() {}
 

@@ -16,10 +16,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The files of a server's certificate and what they say now: they are looked at again every {@link
- * #LOOK}, when somebody asks. Files that have become unusable are logged, and the last good ones
- * stay. Two are equal when they name the same files and ask the same of clients. Safe for use by
- * many threads; may read files.
+ * The TLS configuration of a DNS listener, with certificate rotation. On use, the files are checked for changes at most once per {@link #LOOK}. If they have become unusable, the error is logged and the last good credentials stay in use.
+ * 
+ * <p>Instances are equal if they have the same paths and client authentication mode. Thread-safe; methods may block on file I/O.
  */
 public final class ServerTls {
     public static final Duration LOOK = Duration.ofSeconds(2);
@@ -31,7 +30,9 @@ public final class ServerTls {
     private volatile Credentials credentials;
     private volatile long looked;
 
-    /** Made when the first connection comes. */
+    /**
+ * Created lazily for the first connection.
+ */
     private volatile Optional<Engines> engines = Optional.empty();
 
     /** Guarded by this. */
@@ -46,9 +47,10 @@ public final class ServerTls {
     }
 
     /**
-     * @param files certificate and key, and perhaps the authorities of clients
-     * @throws IOException naming the file that cannot be used
-     */
+ * Loads the initial credentials.
+ * @param files the certificate, the key and, optionally, the CA file for client certificates
+ * @throws IOException with the name of the unusable file
+ */
     static ServerTls read(List<Path> files, ClientAuthentication clients) throws IOException {
         return new ServerTls(files, clients);
     }
@@ -57,7 +59,9 @@ public final class ServerTls {
         return clients;
     }
 
-    /** What to use for the next handshake: the same object until the files change. */
+    /**
+ * Returns the credentials for the next handshake. The instance stays the same until the files change.
+ */
     public Credentials current() {
         if (System.nanoTime() - looked > LOOK.toNanos()) {
             look();
@@ -66,11 +70,9 @@ public final class ServerTls {
     }
 
     /**
-     * The server's side of one connection, with what {@link #current} says. Where it counts its
-     * references whoever uses it releases it.
-     *
-     * @throws IOException when the certificate is of a kind that cannot be used
-     */
+ * Creates a server-side engine with the {@link #current} credentials. The caller must release it if it is reference-counted.
+ * @throws IOException if the certificate type is not supported
+ */
     public SSLEngine newEngine() throws IOException {
         Credentials now = current();
         Optional<Engines> made = engines;

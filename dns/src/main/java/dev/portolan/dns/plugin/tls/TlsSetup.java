@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** {@code tls CERT KEY [CA] { client_auth KIND }}. */
+/**
+ * Parses the Corefile directive {@code tls CERT KEY [CA] { client_auth MODE }}.
+ */
 public final class TlsSetup implements PluginSetup {
     private static final Set<String> ACME =
             Set.of("acme", "email", "ca", "storage", "ca_root", "resolver");
@@ -33,7 +35,7 @@ public final class TlsSetup implements PluginSetup {
         ClientAuthentication clients = ClientAuthentication.NOCERT;
         for (Directive line : directive.block()) {
             if (ACME.contains(line.word()) || line.word().equals("keylog")) {
-                throw line.problem(line.word() + " is not available in Portolan: name files");
+                throw line.problem(line.word() + " is not available in Portolan: use tls CERT KEY [CA]");
             }
             if (!line.word().equals("client_auth")) {
                 throw line.problem("unknown option '" + line.word() + "'");

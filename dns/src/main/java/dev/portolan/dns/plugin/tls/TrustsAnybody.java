@@ -7,8 +7,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Takes whatever certificate a client shows: for servers that ask for one and do not verify it, and
- * for those that ask for none. Never used to judge a server.
+ * A trust manager that accepts every client certificate, for the {@code client_auth} modes that do not verify. Throws if it is used to check a server.
  */
 final class TrustsAnybody extends X509ExtendedTrustManager {
     @Override
@@ -41,6 +40,6 @@ final class TrustsAnybody extends X509ExtendedTrustManager {
     }
 
     private static UnsupportedOperationException clientsOnly() {
-        return new UnsupportedOperationException("this is for the clients of a server");
+        return new UnsupportedOperationException("this trust manager must not verify servers");
     }
 }

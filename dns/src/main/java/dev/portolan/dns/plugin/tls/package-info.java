@@ -1,4 +1,6 @@
-/** The plugin {@code tls}: the certificate of the encrypted transports. */
+/**
+ * The {@code tls} plugin, which configures the certificate for DNS over TLS, HTTPS and gRPC.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.tls;
 

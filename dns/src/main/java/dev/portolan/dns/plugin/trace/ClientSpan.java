@@ -11,9 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The span of a client that asks over HTTP, as its headers have it: by W3C's <i>Trace Context</i>,
- * or else by Zipkin's B3.
- *
+ * Extracts the client's span context from HTTP headers: W3C Trace Context if present, and otherwise Zipkin's B3.
  * @see <a href="https://www.w3.org/TR/trace-context/">Trace Context</a>
  * @see <a href="https://github.com/openzipkin/b3-propagation">B3</a>
  */
@@ -25,7 +23,9 @@ final class ClientSpan {
 
     private ClientSpan() {}
 
-    /** Nothing where there is none that can be read. */
+    /**
+ * Returns the span context, or empty if the headers are missing or malformed.
+ */
     static Optional<SpanContext> of(Request.Headers headers) {
         Optional<SpanContext> span = headers.first("traceparent").flatMap(ClientSpan::traceParent);
         return (span.isPresent() ? span : b3(headers)).filter(SpanContext::isValid);

@@ -15,10 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Spans for the agent of Datadog, those of one trace together. It has ids of 64 bits.
- *
- * @param service the name of this one
- * @param analyzed the share of traces to analyze
+ * Encodes spans for the Datadog agent, grouped by trace. Datadog IDs have 64 bits, so the upper half of a trace ID travels in a tag.
+ * @param analyzed the fraction of traces to analyze, from 0 to 1
  * @see <a href="https://docs.datadoghq.com/tracing/guide/send_traces_to_agent_by_api/">Datadog</a>
  */
 record DatadogFormat(String service, double analyzed) implements SpanFormat {

@@ -17,8 +17,7 @@ import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Sends spans in JSON over HTTP. What the collector does not take is dropped; that it does not is
- * logged once, until it does again.
+ * Exports spans as JSON over HTTP. A failed batch is dropped, and only the first of consecutive failures is logged.
  */
 final class JsonSpanExporter implements SpanExporter {
     private static final Logger log = LoggerFactory.getLogger(JsonSpanExporter.class);
@@ -36,7 +35,9 @@ final class JsonSpanExporter implements SpanExporter {
         this.format = format;
     }
 
-    /** On the thread that sends, which has nothing else to do. */
+    /**
+ * Sends a batch synchronously. This blocks only the span processor's own thread.
+ */
     @Override
     public CompletableResultCode export(Collection<SpanData> spans) {
         HttpRequest request =

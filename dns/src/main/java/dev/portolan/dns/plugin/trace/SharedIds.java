@@ -5,14 +5,15 @@ import io.opentelemetry.sdk.trace.IdGenerator;
 import java.util.function.Supplier;
 
 /**
- * Ids by chance, but for a span that goes on with that of a client: Zipkin puts together what has
- * the same id. Safe for use by many threads.
+ * A random ID generator that can be made to reuse a client's span ID. Zipkin merges client and server spans with the same ID ({@code client_server}). Thread-safe.
  */
 final class SharedIds implements IdGenerator {
     private final IdGenerator random = IdGenerator.random();
     private final ThreadLocal<String> next = new ThreadLocal<>();
 
-    /** Makes something with a span of this id. */
+    /**
+ * Runs an action during which spans started on this thread get the given ID.
+ */
     <T> T with(String id, Supplier<T> making) {
         next.set(id);
         try {

@@ -6,7 +6,9 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 
 import java.util.Collection;
 
-/** Spans as one collector reads them, in JSON. */
+/**
+ * The JSON encoding of spans for one kind of trace collector.
+ */
 @FunctionalInterface
 interface SpanFormat {
     JsonNode of(Collection<SpanData> spans);

@@ -18,17 +18,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Traces one query of so many: a span for the whole, and one within it for each plugin behind this
- * one. What a query leads to in the same server belongs to its trace.
+ * The {@code trace} plugin: samples every Nth query, and records one span for the query and a nested span for each downstream plugin. Internal lookups join the trace of the query that caused them.
  */
 final class TracePlugin implements Plugin {
-    /** What other plugins may ask for, as {@code log} with {@code {/trace/traceid}}. */
+    /**
+ * The metadata label of the trace ID, for example for {@code {/trace/traceid}} in a log format.
+ */
     private static final String TRACE_ID = "trace/traceid";
 
     private final TraceSettings settings;
     private final AtomicLong asked = new AtomicLong();
 
-    /** Null until the server is started: then there is nothing to trace. */
+    /**
+ * Null until the server has started.
+ */
     private volatile @Nullable Tracing tracing;
 
     TracePlugin(TraceSettings settings) {
@@ -91,13 +94,14 @@ final class TracePlugin implements Plugin {
         };
     }
 
-    /** Makes a reply. */
     @FunctionalInterface
     private interface Answering {
         Reply answer();
     }
 
-    /** A span that never ends is never sent: that of a query that will be asked again. */
+    /**
+ * Produces a response within a span. On {@link MustWait} the query is retried on another thread, so the span is left unfinished and is never exported.
+ */
     private static Reply within(Span span, Answering answering) {
         try (Scope _ = span.makeCurrent()) {
             Reply reply = answering.answer();

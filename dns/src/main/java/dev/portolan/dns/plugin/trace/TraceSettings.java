@@ -4,36 +4,41 @@ import java.net.URI;
 import java.time.Duration;
 
 /**
- * What the directive says.
- *
- * @param every one query of so many is traced; 0 for none
- * @param service the name that spans have
- * @param shared whether the span of a client that is traced itself is gone on with, instead of one
- *     below it
- * @param sending how spans leave
+ * The parsed options of a {@code trace} directive.
+ * @param every N to trace every Nth query, or 0 to trace none
+ * @param shared whether to join a traced client's span instead of creating a child span
  */
 record TraceSettings(
         Collector collector, URI url, long every, String service, boolean shared, Sending sending) {
-    /** What takes spans. */
+    /**
+ * The supported tracing backends.
+ */
     enum Collector {
-        /** {@code /api/v2/spans}. */
+        /**
+ * Zipkin, at {@code /api/v2/spans}.
+ */
         ZIPKIN,
-        /** The agent beside this process, {@code /v0.3/traces}. */
+        /**
+ * The Datadog agent, at {@code /v0.3/traces}.
+ */
         DATADOG,
-        /** OpenTelemetry's own protocol over HTTP, {@code /v1/traces}. */
+        /**
+ * The OpenTelemetry protocol over HTTP, at {@code /v1/traces}.
+ */
         OTLP
     }
 
     /**
-     * How spans leave.
-     *
-     * @param waiting the most that wait to be sent; beyond that they are dropped
-     * @param batch the most that are sent at once
-     * @param interval after which a smaller batch is sent
-     * @param analyzed the share of traces that Datadog is to analyze, from 0 to 1
-     */
+ * The options of the span exporter.
+ * @param waiting the limit on queued spans; further spans are dropped
+ * @param batch the limit on spans per request
+ * @param interval the delay after which an incomplete batch is sent
+ * @param analyzed the fraction of traces that Datadog analyzes, from 0 to 1
+ */
     record Sending(int waiting, int batch, Duration interval, double analyzed) {
-        /** CoreDNS's. */
+        /**
+ * The defaults of CoreDNS.
+ */
         static final Sending DEFAULT = new Sending(1000, 100, Duration.ofSeconds(1), 0);
     }
 }

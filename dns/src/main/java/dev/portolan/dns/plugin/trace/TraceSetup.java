@@ -17,9 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * {@code trace [TYPE] [ENDPOINT] { every N; service NAME; client_server [BOOL];
- * datadog_analytics_rate RATE; zipkin_max_backlog_size N; zipkin_max_batch_size N;
- * zipkin_max_batch_interval DURATION }}.
+ * Parses the Corefile directive {@code trace [TYPE] [ENDPOINT] { every N; service NAME; client_server [BOOL]; datadog_analytics_rate RATE; zipkin_max_backlog_size N; zipkin_max_batch_size N; zipkin_max_batch_interval DURATION }}.
  */
 public final class TraceSetup implements PluginSetup {
     private static final String DEFAULT_SERVICE = "coredns";
@@ -70,14 +68,13 @@ public final class TraceSetup implements PluginSetup {
             default ->
                     throw Words.problem(
                             word,
-                            "tracing endpoint type '"
-                                    + word.text()
-                                    + "' is not supported; there are zipkin, datadog and otlp,"
-                                    + " which Jaeger and the OpenTelemetry collector take too");
+                            "tracing endpoint type '" + word.text() + "' is not supported; use zipkin, datadog or otlp (for Jaeger and the OpenTelemetry Collector)");
         };
     }
 
-    /** An endpoint for Zipkin with a scheme is taken as it is, as CoreDNS does. */
+    /**
+ * Completes an endpoint to the collector's URL. As in CoreDNS, a Zipkin endpoint with a scheme is used unchanged.
+ */
     private static URI url(Collector collector, Token word) {
         String text = word.text();
         boolean isWhole = text.toLowerCase(Locale.ROOT).matches("https?://.*");
@@ -106,9 +103,7 @@ public final class TraceSetup implements PluginSetup {
     private static RuntimeException notAnEndpoint(Token word) {
         return Words.problem(
                 word,
-                "\""
-                        + word.text()
-                        + "\" is no endpoint such as localhost:9411 or http://HOST:PORT");
+                "invalid endpoint \"" + word.text() + "\": expected HOST:PORT or http://HOST:PORT");
     }
 
     private static boolean shared(Directive line, Collector collector) {
@@ -116,7 +111,7 @@ public final class TraceSetup implements PluginSetup {
             throw line.wrongArguments();
         }
         if (collector != Collector.ZIPKIN) {
-            throw line.problem("only zipkin knows spans that a client and a server share");
+            throw line.problem("client_server requires the endpoint type zipkin");
         }
         String text = line.args().isEmpty() ? "true" : line.args().getFirst().text();
         return switch (text) {
@@ -159,7 +154,9 @@ public final class TraceSetup implements PluginSetup {
         };
     }
 
-    /** Zero is the default, as in CoreDNS. */
+    /**
+ * Parses a size. As in CoreDNS, zero selects the default.
+ */
     private static int size(Directive line, int otherwise) {
         int size = Words.number(only(line), 0, Integer.MAX_VALUE);
         return size == 0 ? otherwise : size;
@@ -170,7 +167,7 @@ public final class TraceSetup implements PluginSetup {
             throw line.wrongArguments();
         }
         if (collector != Collector.DATADOG) {
-            throw line.problem("datadog_analytics_rate is for the endpoint type datadog");
+            throw line.problem("datadog_analytics_rate requires the endpoint type datadog");
         }
         String text = line.args().isEmpty() ? "0" : line.args().getFirst().text();
         try {

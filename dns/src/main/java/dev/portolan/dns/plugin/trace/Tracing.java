@@ -18,11 +18,12 @@ import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Optional;
 
 /**
- * Begins spans, and sends them in the background when they have ended; where nobody takes them they
- * are dropped. Safe for use by many threads.
+ * The OpenTelemetry tracer of the {@code trace} plugin. Finished spans are exported in the background, and dropped if the collector is unavailable. Thread-safe.
  */
 final class Tracing implements AutoCloseable {
-    /** As CoreDNS has it. */
+    /**
+ * The name that CoreDNS uses.
+ */
     private static final String WHOLE = "servedns";
 
     private final boolean shared;
@@ -67,7 +68,9 @@ final class Tracing implements AutoCloseable {
         };
     }
 
-    /** The span of a query, within that of its client where there is one. */
+    /**
+ * Starts the span of a query, continuing the client's trace if its headers carry one.
+ */
     Span begin(Request request) {
         SpanBuilder span = tracer.spanBuilder(WHOLE).setSpanKind(SpanKind.SERVER);
         Optional<SpanContext> client = ClientSpan.of(request.arrival().headers());
@@ -78,12 +81,16 @@ final class Tracing implements AutoCloseable {
         return shared ? ids.with(client.get().getSpanId(), span::startSpan) : span.startSpan();
     }
 
-    /** A span within the current one. */
+    /**
+ * Starts a child of the current span.
+ */
     Span beginWithin(String name) {
         return tracer.spanBuilder(name).startSpan();
     }
 
-    /** Sends what has not been sent yet, for as long as that takes, up to a bound. */
+    /**
+ * Flushes the queued spans, with a timeout, and stops the exporter.
+ */
     @Override
     public void close() {
         provider.close();

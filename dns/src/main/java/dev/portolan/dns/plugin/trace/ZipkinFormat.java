@@ -13,10 +13,8 @@ import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Spans for Zipkin.
- *
- * @param service the name of this one
- * @see <a href="https://zipkin.io/zipkin-api/">Zipkin's API, version 2</a>
+ * Encodes spans in Zipkin's JSON format.
+ * @see <a href="https://zipkin.io/zipkin-api/">Zipkin API, version 2</a>
  */
 record ZipkinFormat(String service) implements SpanFormat {
     @Override
@@ -41,7 +39,7 @@ record ZipkinFormat(String service) implements SpanFormat {
         }
         long start = TimeUnit.NANOSECONDS.toMicros(span.getStartEpochNanos());
         long end = TimeUnit.NANOSECONDS.toMicros(span.getEndEpochNanos());
-        // A duration of zero would mean that it is not known.
+        // Zipkin treats a duration of zero as unknown.
         node.put("name", span.getName())
                 .put("timestamp", start)
                 .put("duration", Math.max(1, end - start));

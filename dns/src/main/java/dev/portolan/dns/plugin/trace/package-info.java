@@ -1,4 +1,6 @@
-/** The plugin {@code trace}: spans for queries and for each plugin that they pass. */
+/**
+ * The {@code trace} plugin, which emits a span for each query and for each plugin that handles it.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.trace;
 

@@ -23,8 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells secondaries that a zone has changed (RFC 1996). Each is told by a thread of its own, and of
- * one zone once at a time: changes that come in the meantime are told together.
+ * Sends NOTIFY messages to secondaries when a zone changes (RFC 1996). Each pair of zone and secondary has at most one NOTIFY in flight, on its own thread. Changes that arrive in the meantime are coalesced.
  */
 final class Notifier {
     private static final Logger log = LoggerFactory.getLogger(Notifier.class);
@@ -34,10 +33,14 @@ final class Notifier {
 
     private final List<TransferRule> rules;
 
-    /** How many changes somebody has yet to hear of. */
+    /**
+ * Counts changes per target. An entry exists only while a thread is notifying that target.
+ */
     private final Map<Word, Integer> untold = new ConcurrentHashMap<>();
 
-    /** A zone, and who is told of it. */
+    /**
+ * A zone and one of its secondaries.
+ */
     private record Word(DomainName zone, InetSocketAddress server) {}
 
     Notifier(List<TransferRule> rules) {
@@ -64,7 +67,9 @@ final class Notifier {
         } while (!untold.remove(word, told));
     }
 
-    /** Somebody who does not answer may be starting just now. */
+    /**
+ * Retries with exponential backoff, because the secondary may still be starting.
+ */
     private static void tell(Word word, TransferRule rule) {
         String problem = "";
         Duration pause = FIRST_PAUSE;

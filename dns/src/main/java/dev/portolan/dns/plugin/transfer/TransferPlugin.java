@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides who gets a whole zone. The plugin further down the chain that has the zone gives it; it
- * refuses where this one has not agreed.
+ * The {@code transfer} plugin: authorizes AXFR and IXFR requests by client address. The downstream plugin that owns the zone sends the data, and only if this plugin has marked the request as allowed.
  */
 final class TransferPlugin implements Plugin {
     private final List<TransferRule> rules;
@@ -32,7 +31,7 @@ final class TransferPlugin implements Plugin {
 
     @Override
     public long version() {
-        return 0; // a transfer itself is never given again
+        return 0; // transfers are never cached
     }
 
     @Override
@@ -52,7 +51,9 @@ final class TransferPlugin implements Plugin {
         return next.handle(request);
     }
 
-    /** The rule with the zone that is the longest end of the name; the first of several. */
+    /**
+ * Returns the rule with the longest zone that contains the name. The first rule wins a tie.
+ */
     static Optional<TransferRule> rule(List<TransferRule> rules, DomainName name) {
         Optional<TransferRule> best = Optional.empty();
         int longest = -1;

@@ -11,13 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who gets zones.
- *
- * @param toAll whether everybody does
- * @param to the networks that do
- * @param notified the servers that are told of changes
- * @param from the address of this machine that they are told from
- * @param key that it is signed with
+ * A parsed {@code transfer} directive: the clients that may transfer some zones, and the secondaries to notify.
+ * @param toAll whether every client is allowed ({@code to *})
+ * @param from the local address from which NOTIFY messages are sent
+ * @param key the TSIG key that signs NOTIFY messages
  */
 record TransferRule(
         List<DomainName> zones,
@@ -32,7 +29,9 @@ record TransferRule(
         notified = List.copyOf(notified);
     }
 
-    /** How many labels of the name its longest zone has; -1 where the name is in none. */
+    /**
+ * Returns the label count of the longest zone that contains the name, or -1 if none does.
+ */
     int match(DomainName name) {
         int longest = -1;
         for (DomainName zone : zones) {

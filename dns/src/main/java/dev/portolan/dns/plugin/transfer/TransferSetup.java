@@ -20,8 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code transfer [ZONES...] { to ADDRESS...; source ADDRESS; key NAME [ALGORITHM] }}, as often as
- * there are rules.
+ * Parses the Corefile directive {@code transfer [ZONES...] { to ADDRESS...; source ADDRESS; key NAME [ALGORITHM] }}. Each occurrence defines one rule.
  */
 public final class TransferSetup implements PluginSetup {
     private static final int DNS_PORT = 53;
@@ -72,7 +71,7 @@ public final class TransferSetup implements PluginSetup {
                 }
                 case "source" -> {
                     if (from.isPresent()) {
-                        throw line.problem("source stands here twice");
+                        throw line.problem("source may be specified only once");
                     }
                     from = Optional.of(source(line));
                 }
@@ -81,7 +80,7 @@ public final class TransferSetup implements PluginSetup {
             }
         }
         if (!toAll && to.isEmpty()) {
-            throw directive.problem("to is required");
+            throw directive.problem("'to' is required");
         }
         return new TransferRule(
                 input.zonesOrBlock(directive.args()), toAll, to, notified, from, key);
@@ -109,7 +108,7 @@ public final class TransferSetup implements PluginSetup {
             return InetAddress.ofLiteral(text);
         } catch (IllegalArgumentException e) {
             throw Words.problem(
-                    line.args().getFirst(), "\"" + text + "\" is not an address of this machine");
+                    line.args().getFirst(), "source \"" + text + "\" is not an IP address");
         }
     }
 }

@@ -1,4 +1,6 @@
-/** The plugin {@code transfer}: whole zones for secondaries, and word of their changes. */
+/**
+ * The {@code transfer} plugin, which authorizes outgoing zone transfers and sends NOTIFY messages to secondaries.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.transfer;
 

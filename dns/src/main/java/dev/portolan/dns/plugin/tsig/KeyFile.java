@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads keys as {@code named.conf} has them: {@code key "NAME" { algorithm X; secret "KEY"; };}.
+ * Parses TSIG keys in BIND's {@code named.conf} syntax: {@code key "NAME" { algorithm X; secret "KEY"; };}.
  */
 final class KeyFile {
     private static final Pattern TOKEN =
@@ -31,10 +31,9 @@ final class KeyFile {
     }
 
     /**
-     * The secrets by the names of their keys, both as they are written.
-     *
-     * @throws IllegalArgumentException saying what was expected
-     */
+ * Returns the secrets by key name, without decoding either.
+ * @throws IllegalArgumentException on a syntax error
+ */
     static Map<String, String> read(String text) {
         return new KeyFile(text).keys();
     }
@@ -58,7 +57,7 @@ final class KeyFile {
         for (String word = next("}"); !word.equals("}"); word = next("}")) {
             switch (word) {
                 case "secret" -> secret = next("a secret");
-                // The algorithm is the one that a query names.
+                // Ignored, because each query specifies its own algorithm.
                 case "algorithm" -> next("an algorithm");
                 default -> throw new IllegalArgumentException("unexpected token \"" + word + "\"");
             }
@@ -74,13 +73,13 @@ final class KeyFile {
         String found = next("\"" + token + "\"");
         if (!found.equals(token)) {
             throw new IllegalArgumentException(
-                    "expected \"" + token + "\" and not \"" + found + "\"");
+                    "expected \"" + token + "\", got \"" + found + "\"");
         }
     }
 
     private String next(String what) {
         if (at == tokens.size()) {
-            throw new IllegalArgumentException("ends where " + what + " is expected");
+            throw new IllegalArgumentException("unexpected end of file, expected " + what);
         }
         return tokens.get(at++);
     }

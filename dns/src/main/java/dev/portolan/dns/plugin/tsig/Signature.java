@@ -16,14 +16,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The signature of a query, checked, and the one that its answer gets.
- *
- * @param asked the record of the query or, where the answer takes several messages, of the one
- *     before
- * @param isFollowing whether there is one before
- * @param key that both are made with; empty where it is not known
+ * The result of verifying a query's TSIG record, and the signer of the response (RFC 8945).
+ * @param asked the TSIG record of the query or, in a multi-message response, of the previous message
+ * @param isFollowing whether an earlier message of the response has been signed
+ * @param key the shared key, or empty if it is unknown
  * @param error {@link Rcode#NOERROR}, BADKEY, BADSIG or BADTIME
- * @param id of the message
  */
 record Signature(
         TSIGRecord asked,
@@ -38,8 +35,9 @@ record Signature(
     private static final int ADDITIONAL_COUNT = 10;
 
     /**
-     * @throws IllegalStateException when it has no signature after all
-     */
+ * Verifies a signed query.
+ * @throws IllegalStateException if dnsjava cannot parse the message
+ */
     static Signature check(SignedMessage query, TsigKeys keys) {
         byte[] bytes = query.toWire();
         try {
@@ -50,7 +48,7 @@ record Signature(
             return new Signature(
                     record, false, key, error, message.getHeader().getID(), keys.clock());
         } catch (IOException e) {
-            throw new IllegalStateException("a query that was read once is unreadable", e);
+            throw new IllegalStateException("cannot parse the signed query", e);
         }
     }
 
@@ -77,11 +75,13 @@ record Signature(
             TSIGRecord last = new Message(Arrays.copyOf(message, length)).getTSIG();
             return new Signature(last, true, key, error, id, clock);
         } catch (IOException e) {
-            throw new IllegalStateException("a message that was just written is unreadable", e);
+            throw new IllegalStateException("cannot parse the previous message of the response", e);
         }
     }
 
-    /** An answer to a signature that is wrong is not signed itself (RFC 8945 §5.3.2). */
+    /**
+ * Builds the response's TSIG record. The MAC is empty if the query had a bad key or signature (RFC 8945 §5.3.2).
+ */
     private TSIGRecord record(byte[] message) {
         if (key.isPresent() && error != Rcode.BADSIG) {
             return key.get().generate(new Message(id), message, error, asked, !isFollowing);

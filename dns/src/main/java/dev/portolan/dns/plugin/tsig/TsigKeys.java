@@ -17,15 +17,16 @@ import java.util.Optional;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The keys of a server block: for what others sign, and for what plugins send by themselves.
- *
- * @param secrets by the names of their keys
+ * The TSIG keys of a server block, used to verify queries and to sign the requests that plugins send.
+ * @param secrets the secrets by key name
  */
 public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
     private static final String DEFAULT_ALGORITHM = "hmac-sha256";
     private static final byte[] NONE = {};
 
-    /** As Java calls them (RFC 8945 §6); MD5 is left out. */
+    /**
+ * The Java names of the algorithms in RFC 8945 §6. MD5 is not supported.
+ */
     private static final Map<Name, String> ALGORITHMS =
             Map.of(
                     TSIG.HMAC_SHA1, "HmacSHA1",
@@ -38,7 +39,9 @@ public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
         secrets = Map.copyOf(secrets);
     }
 
-    /** The key of a line {@code key NAME [ALGORITHM]}, which the plugin {@code tsig} has. */
+    /**
+ * Resolves another plugin's {@code key NAME [ALGORITHM]} option against the keys of the {@code tsig} plugin.
+ */
     public static TSIG named(SetupInput input, Directive line) {
         if (line.args().isEmpty() || line.args().size() > 2) {
             throw line.wrongArguments();
@@ -65,7 +68,9 @@ public record TsigKeys(Map<DomainName, byte[]> secrets, InstantSource clock) {
         }
     }
 
-    /** Empty where there is no such key, or none of this algorithm could be. */
+    /**
+ * Returns the key, or empty if the name is unknown or the algorithm is not supported.
+ */
     Optional<TSIG> find(Name name, Name algorithm) {
         byte[] secret = secrets.getOrDefault(DomainName.ofWire(name.toWire()), NONE);
         String known = ALGORITHMS.getOrDefault(algorithm, "");

@@ -13,8 +13,7 @@ import org.xbill.DNS.Rcode;
 import java.time.InstantSource;
 
 /**
- * Checks signatures of queries (RFC 8945), refuses those that must have one and have none, and
- * signs the answers to the others with the same key.
+ * The {@code tsig} plugin (RFC 8945): verifies signed queries and signs their responses with the same key. Refuses unsigned queries that require a signature.
  */
 final class TsigPlugin implements Plugin {
     private final TsigSettings settings;
@@ -33,14 +32,14 @@ final class TsigPlugin implements Plugin {
     @Override
     public Reply serve(Request request, Handler next) {
         Query query = request.query();
-        // What an answer needs is asked for by this server itself.
+        // Internal lookups, such as following a CNAME, need no signature.
         if (request.depth() > 0 || !settings.covers(query.name())) {
             return next.handle(request);
         }
         if (query.signed().isEmpty()) {
             return settings.mustBeSigned(query)
                     ? Reply.failure(
-                            ResponseCode.REFUSED, ExtendedError.PROHIBITED, name(), "not signed")
+                            ResponseCode.REFUSED, ExtendedError.PROHIBITED, name(), "the query requires a TSIG signature")
                     : next.handle(request);
         }
         Signature signature = Signature.check(query.signed().get(), keys);
@@ -50,7 +49,7 @@ final class TsigPlugin implements Plugin {
                         : Reply.failure(
                                 Rcode.NOTAUTH,
                                 name(),
-                                "signature refused: " + Rcode.TSIGstring(signature.error()));
+                                "TSIG verification failed: " + Rcode.TSIGstring(signature.error()));
         return reply.with(signature);
     }
 }

@@ -8,12 +8,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the directive says.
- *
- * @param zones in which queries are looked at
- * @param keys the secrets, by the names of their keys
- * @param types of queries that must be signed
- * @param opcodes of queries that must be signed
+ * The parsed options of a {@code tsig} directive.
+ * @param zones the zones whose queries are checked
+ * @param keys the secrets by key name
+ * @param types the query types that require a signature
+ * @param opcodes the opcodes that require a signature
  */
 record TsigSettings(
         List<DomainName> zones, Map<DomainName, byte[]> keys, Required types, Required opcodes) {
@@ -22,7 +21,9 @@ record TsigSettings(
         keys = Map.copyOf(keys);
     }
 
-    /** Some numbers, or all there are. */
+    /**
+ * A set of query types or opcodes, which may be the set of all values.
+ */
     record Required(boolean all, Set<Integer> some) {
         static final Required ALL = new Required(true, Set.of());
         static final Required NONE = new Required(false, Set.of());

@@ -26,8 +26,7 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 
 /**
- * {@code tsig [ZONES...] { secret NAME KEY; secrets FILE; require TYPE...|all|none; require_opcode
- * OPCODE...|all|none }}.
+ * Parses the Corefile directive {@code tsig [ZONES...] { secret NAME KEY; secrets FILE; require TYPE...|all|none; require_opcode OPCODE...|all|none }}.
  */
 public final class TsigSetup implements PluginSetup {
     private static final Logger log = LoggerFactory.getLogger(TsigSetup.class);
@@ -75,7 +74,9 @@ public final class TsigSetup implements PluginSetup {
         }
     }
 
-    /** CoreDNS takes any text for a secret; one that is not Base64 fits no client. */
+    /**
+ * Adds a key. CoreDNS accepts any text as a secret, so invalid Base64 is logged and skipped instead of rejected.
+ */
     private static void add(
             Map<DomainName, byte[]> keys, Directive line, String name, String secret) {
         try {

@@ -1,4 +1,6 @@
-/** The plugin {@code tsig}: checks who signed a query, and signs its answer. */
+/**
+ * The {@code tsig} plugin, which verifies TSIG signatures on queries and signs the responses (RFC 8945).
+ */
 @NullMarked
 package dev.portolan.dns.plugin.tsig;
 

@@ -3,7 +3,9 @@ package dev.portolan.dns.plugin.view;
 import dev.portolan.dns.plugin.Plugin;
 import dev.portolan.dns.plugin.Request;
 
-/** Says which view has taken a query. */
+/**
+ * Publishes the name of the matching view as the query metadata {@code view/name}. {@link ViewSetup} registers the filter itself.
+ */
 final class ViewPlugin implements Plugin {
     private static final String LABEL = "view/name";
 

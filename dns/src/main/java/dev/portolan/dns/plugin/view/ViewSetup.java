@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** {@code view NAME { expr EXPRESSION }}. */
+/**
+ * Parses the Corefile directive {@code view NAME { expr EXPRESSION }}, which restricts a server block to matching queries.
+ */
 public final class ViewSetup implements PluginSetup {
     private static final Vocabulary<Request> VOCABULARY = QueryVocabulary.of(Function.identity());
 
@@ -48,7 +50,9 @@ public final class ViewSetup implements PluginSetup {
         }
     }
 
-    /** Runs for every query that could be of this block. */
+    /**
+ * Evaluates the conditions. Runs for every query that could be routed to this server block.
+ */
     private static boolean wants(List<Expression<Request>> conditions, Request request) {
         for (Expression<Request> condition : conditions) {
             if (!condition.holds(request)) {

@@ -1,4 +1,6 @@
-/** The plugin {@code view}: a server block for some queries only. */
+/**
+ * The {@code view} plugin, which restricts a server block to the queries that match its expressions (split-horizon DNS).
+ */
 @NullMarked
 package dev.portolan.dns.plugin.view;
 

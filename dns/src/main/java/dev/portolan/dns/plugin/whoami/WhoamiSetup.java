@@ -14,7 +14,9 @@ import dev.portolan.dns.wire.ResourceRecord;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code whoami}: the client's address and port in the additional section. */
+/**
+ * Sets up the {@code whoami} plugin, which returns the client's address and port in the additional section.
+ */
 public final class WhoamiSetup implements PluginSetup {
     @Override
     public String name() {

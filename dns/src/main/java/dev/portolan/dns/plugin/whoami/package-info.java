@@ -1,4 +1,6 @@
-/** The plugin {@code whoami}: tells clients who they are. */
+/**
+ * The {@code whoami} plugin, which returns the client's own address and port.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.whoami;
 

@@ -38,7 +38,9 @@ class AutoPluginTest {
         return Cases.select("dns-cases.json", json -> json.path("kind").asText().equals("auto"));
     }
 
-    /** {@code names} are the zones that there are, {@code origins} those of the directive. */
+    /**
+ * In each case, {@code names} lists the zone files and {@code origins} lists the directive's zones.
+ */
     @ParameterizedTest
     @MethodSource("cases")
     @EnabledIf("dev.portolan.dns.conformance.Cases#present")

@@ -1,4 +1,6 @@
-/** Tests of the plugin {@code auto}. */
+/**
+ * Tests of the {@code auto} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.auto;
 

@@ -32,7 +32,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** Whose names are completed, and what is answered then. */
+/**
+ * Checks against CoreDNS's test tables which queries trigger a search and which response results.
+ */
 class AutopathConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
     private static final Set<DomainName> THERE =
@@ -96,7 +98,9 @@ class AutopathConformanceTest {
                         DomainName.parse("nowhere."));
     }
 
-    /** Else clients would reach by short names what they must not ask for (dns-00952). */
+    /**
+ * Without this check, a client could reach a blocked name through the search path (case dns-00952).
+ */
     @Test
     void namesThatAreTriedAreHeldAgainstAcl() throws IOException {
         Path resolvConf = resolvConf("public.example com");

@@ -1,4 +1,6 @@
-/** Tests of the plugin that follows search paths. */
+/**
+ * Tests of the {@code autopath} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.autopath;
 

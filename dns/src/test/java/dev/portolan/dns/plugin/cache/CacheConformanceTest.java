@@ -37,7 +37,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tables of CoreDNS's cache: what it keeps, for how long, and what it does when that is over. */
+/**
+ * Checks cacheability, TTLs and stale serving against the test tables of CoreDNS's {@code cache} plugin.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class CacheConformanceTest {
     private static final Map<String, String> EXCLUDED = Cases.exclusions("cache-excluded.txt");
@@ -51,15 +53,17 @@ class CacheConformanceTest {
             disable denial neg-disabled.example.org
             """;
 
-    /** The rows of the table whose message is not to be kept; the cases do not say so. */
+    /**
+ * The table rows whose response must not be cached, with the reason. The extracted cases lack this information.
+ */
     private static final Map<Integer, String> NOT_KEPT =
             Map.of(
                     2, "truncated",
                     7, "an expired signature",
                     10, "disabled for denials",
                     11, "disabled for answers",
-                    15, "an alias to nothing of the type",
-                    25, "two aliases that disagree");
+                    15, "CNAME chain without the queried type",
+                    25, "conflicting CNAMEs");
 
     static Stream<Case> messages() {
         return select("cache-message");
@@ -111,7 +115,7 @@ class CacheConformanceTest {
             case "ServeFromStaleCacheFetchVerify" -> verifies(fields);
             case "ComputeTTL" -> bounds(fields);
             case "CacheKeepTTL" -> keepsTtl(fields);
-            default -> throw new AssertionError("a table that is not known: " + given.source());
+            default -> throw new AssertionError("unknown test table: " + given.source());
         }
         PASSED.incrementAndGet();
     }
@@ -184,7 +188,9 @@ class CacheConformanceTest {
                 .containsExactly(60L);
     }
 
-    /** A cache that has been asked once, and that nobody answers any more. */
+    /**
+ * Returns a cache that holds one entry and whose upstream now answers SERVFAIL.
+ */
     private static ConfiguredCache primed(String settings, int code, long ttl) {
         Function<Query, Reply> first =
                 code == ResponseCode.NOERROR
@@ -196,7 +202,9 @@ class CacheConformanceTest {
         return cache;
     }
 
-    /** A product as Go writes it: {@code $2 * time.Minute}. */
+    /**
+ * Parses a Go expression such as {@code $2 * time.Minute}.
+ */
     private static Duration duration(String text) {
         String[] parts = text.replace("$", "").split(" \\* ");
         return Duration.ofSeconds(

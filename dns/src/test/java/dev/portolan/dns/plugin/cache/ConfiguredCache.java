@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** A cache as a Corefile sets it up, before a chain that answers what a test wants, in its time. */
+/**
+ * A {@code cache} plugin configured from Corefile text, with a stub upstream and a manual clock.
+ */
 final class ConfiguredCache {
     private final AtomicInteger asked = new AtomicInteger();
     private final Plugin plugin;
@@ -25,8 +27,9 @@ final class ConfiguredCache {
     private volatile Function<Query, Reply> rest;
 
     /**
-     * @param lines of the directive's block
-     */
+ * Sets up the plugin.
+ * @param lines the contents of the directive's block
+ */
     ConfiguredCache(String lines, Instant start, Function<Query, Reply> rest) {
         this.now = start;
         this.rest = rest;
@@ -46,7 +49,9 @@ final class ConfiguredCache {
         rest = other;
     }
 
-    /** How often the rest of the chain was asked. */
+    /**
+ * Returns the number of queries that reached the upstream.
+ */
     int asked() {
         return asked.get();
     }

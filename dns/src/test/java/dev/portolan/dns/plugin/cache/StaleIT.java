@@ -19,7 +19,9 @@ import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 
-/** What the cache does with answers that expire: renews them, or gives them all the same. */
+/**
+ * Tests stale serving, prefetching and response reuse in the {@code cache} plugin.
+ */
 class StaleIT {
     private static final String NAME = "www.example.org.";
 

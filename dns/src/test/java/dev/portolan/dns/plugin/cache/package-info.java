@@ -1,4 +1,6 @@
-/** Tests beside what they test. */
+/**
+ * Tests of the {@code cache} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.cache;
 

@@ -30,7 +30,9 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Signed answers as a validating resolver sees them: BIND's delv. */
+/**
+ * Validates signed responses with BIND's {@code delv}.
+ */
 @Timeout(60)
 class DelvIT {
     @TempDir Path folder;

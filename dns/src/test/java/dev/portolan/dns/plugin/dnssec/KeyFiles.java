@@ -15,7 +15,9 @@ import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 
-/** Makes pairs of keys as {@code dnssec-keygen} writes them. */
+/**
+ * Generates test key pairs in the file format of {@code dnssec-keygen}.
+ */
 public final class KeyFiles {
     public static final int ZONE_KEY = 256;
     public static final int ENTRY_POINT = 257;
@@ -40,7 +42,7 @@ public final class KeyFiles {
                             DNSSEC.Algorithm.ECDSAP256SHA256,
                             pair.getPublic());
         } catch (DNSSEC.DNSSECException e) {
-            throw new IllegalStateException("an EC key is one for ECDSA", e);
+            throw new IllegalStateException("cannot encode the generated ECDSA key as a DNSKEY record", e);
         }
         Files.writeString(
                 Path.of(file + ".key"),

@@ -42,8 +42,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * What CoreDNS signs, and how it denies. The cases have no private key: signatures are compared by
- * what they cover, and checked with a key of the test's own.
+ * Checks signed answers and denials against CoreDNS's test tables. The cases include no private key, so the test compares which RRsets are signed and verifies the signatures with a generated key.
  */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class SigningConformanceTest {

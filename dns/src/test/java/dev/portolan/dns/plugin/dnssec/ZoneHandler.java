@@ -22,7 +22,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Answers from an unsigned zone, as the plugin that serves zone files does. */
+/**
+ * A stand-in for the {@code file} plugin that answers from an unsigned zone, using dnsjava's lookup.
+ */
 final class ZoneHandler implements Handler {
     private final Zone zone;
 

@@ -39,7 +39,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Collectors as they are: {@code fstrm_capture} writes, and BIND's {@code dnstap-read} reads. */
+/**
+ * Tests interoperability with real tools: {@code fstrm_capture} collects the messages and BIND's {@code dnstap-read} decodes them.
+ */
 @Timeout(120)
 class DnstapIT {
     private static final Instant NOW = Instant.parse("2026-03-04T05:06:07.5Z");
@@ -81,7 +83,8 @@ class DnstapIT {
         Tool.dig(port(tapped), "+tcp", "www.example.org", "AAAA");
         tapped.close();
 
-        // In the order in which the exchanges ended: that with the upstream, then the client's.
+        // Exchanges are logged on completion, so the upstream exchange precedes the client
+        // exchange.
         List<String> lines = read(file, "-p");
         assertThat(lines.stream().filter(line -> line.startsWith("04-Mar-2026 05:06:07")))
                 .hasSize(8)
@@ -98,7 +101,7 @@ class DnstapIT {
         assertThat(read(file, "-y"))
                 .contains("identity: fra-1", "version: Portolan")
                 .contains("response_address: \"127.0.0.1\"", "response_port: " + upstream);
-        // dnstap-read does not show it.
+        // dnstap-read does not print the extra field, so search the raw file.
         assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                 .contains("www.example.org.");
     }
@@ -154,7 +157,9 @@ class DnstapIT {
         return resolver;
     }
 
-    /** Starts a collector; what it has got is in the file once {@link #read} is called. */
+    /**
+ * Starts {@code fstrm_capture} and returns its output file, which is complete once {@link #read} stops the process.
+ */
     private Path collect(String... listening) throws IOException {
 
         Path file = folder.resolve("queries.dnstap");

@@ -42,12 +42,12 @@ class DnstapSetupTest {
                     """
                     dnstap                                  | Wrong argument count
                     dnstap {;identity A;}                   | Wrong argument count
-                    dnstap d.sock whole                     | only full can stand after the socket
+                    dnstap d.sock whole                     | expected 'full' after the socket
                     dnstap d.sock full 1025                 | 1025 is not from 1 to 1024
                     dnstap d.sock full 1 0                  | 0 is not from 1 to 4096
-                    dnstap tcp://127.0.0.1                  | is no socket such as
-                    dnstap udp://127.0.0.1:6000             | is no socket such as
-                    dnstap tcp://127.0.0.1:66000            | is no socket such as
+                    dnstap tcp://127.0.0.1                  | invalid socket address
+                    dnstap udp://127.0.0.1:6000             | invalid socket address
+                    dnstap tcp://127.0.0.1:66000            | invalid socket address
                     dnstap d.sock {;identity;}              | Wrong argument count
                     dnstap d.sock {;message_types;}         | Wrong argument count
                     dnstap d.sock {;message_types QUERY;}   | unknown message type QUERY
@@ -66,7 +66,6 @@ class DnstapSetupTest {
                 .toList();
     }
 
-    /** What is sent of a query reads as that query. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void queriesAreMadeAgainAsTheyCame(int seed) {

@@ -1,4 +1,6 @@
-/** Tests beside what they test. */
+/**
+ * Tests of the {@code dnstap} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.dnstap;
 

@@ -1,4 +1,6 @@
-/** What is logged of failures. */
+/**
+ * Tests of the {@code errors} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.errors;
 

@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Aliases of a zone file that lead to what another plugin answers, or does not. */
+/**
+ * Checks CNAMEs that point outside a zone file, to names for which another plugin returns NXDOMAIN, SERVFAIL or NODATA.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class AliasElsewhereConformanceTest {
     private static final String ZONE =
@@ -71,7 +73,7 @@ class AliasElsewhereConformanceTest {
                         DomainName.parse(json.path("qname").asText()),
                         Type.value(json.path("qtype").asText()));
 
-        // The table is about the answers alone.
+        // CoreDNS's table does not check the authority and additional sections.
         ObjectNode answers = json.deepCopy();
         answers.remove(List.of("ns", "extra"));
         ExpectedAnswer.of(answers).check(query, chain.ask(query));

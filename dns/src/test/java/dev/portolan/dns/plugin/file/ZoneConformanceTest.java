@@ -43,7 +43,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What CoreDNS answers from zone files, measured and from its own tables. */
+/**
+ * Checks zone file responses against CoreDNS's test tables and against responses recorded from a running CoreDNS.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class ZoneConformanceTest {
     private static final Map<String, String> EXCLUDED = Cases.exclusions("zone-excluded.txt");
@@ -52,20 +54,30 @@ class ZoneConformanceTest {
     private static final Pattern FIRST_NAME =
             Pattern.compile("(?m)^(?:\\$ORIGIN\\s+)?([a-z]\\S*\\.)\\s");
 
-    /** Signatures are cut short in the cases; here they are not compared. */
+    /**
+ * Captures an RRSIG line up to its signature. The cases abbreviate signatures, so these are not compared.
+ */
     private static final Pattern SIGNED = Pattern.compile("(.* RRSIG (?:\\S+ ){8}).*");
 
-    /** What the data of an RRSIG record has before its signer's name, in bytes. */
+    /**
+ * The offset of the signer's name in RRSIG data, in bytes.
+ */
     private static final int BEFORE_SIGNER = 18;
 
-    /** What Go makes of a record without a TTL. */
+    /**
+ * Matches a record without a TTL, to which CoreDNS's parser assigns 3600.
+ */
     private static final Pattern NO_TTL = Pattern.compile("^(\\S+) IN ");
 
-    /** The only zone that was measured under another name than its own. */
+    /**
+ * One fixture was recorded under an origin that differs from the one in its text.
+ */
     private static final Map<String, String> SERVED_AS =
             Map.of("file.dbSVCBExample", "example.org.");
 
-    /** For which names CoreDNS's own tables ask the next plugin, which fails. */
+    /**
+ * The fallthrough zone of each row in CoreDNS's table. The next plugin there always fails.
+ */
     private static final List<String> FALLTHROUGH = List.of(".", "a.miek.nl.", "x.miek.nl.");
 
     private static final Pattern FALLTHROUGH_TABLE = Pattern.compile("fallsWithTestCases#(\\d)");
@@ -93,8 +105,8 @@ class ZoneConformanceTest {
                                                 FALLTHROUGH.get(Integer.parseInt(table.group(1)))))
                                 : List.of(),
                         Rules.COREDNS);
-        // Where CoreDNS was measured, a server refused what was not in the zone; behind its tables
-        // there is nothing but a plugin that fails.
+        // The recorded server refused names outside the zone. In the test tables, the next plugin
+        // answers SERVFAIL.
         Reply elsewhere =
                 Reply.failure(
                         given.isMeasured() ? ResponseCode.REFUSED : ResponseCode.SERVFAIL, "", "");
@@ -146,7 +158,9 @@ class ZoneConformanceTest {
         return copy;
     }
 
-    /** The cases have names in lower case, whatever was asked. */
+    /**
+ * Blanks the signatures and lower-cases the query name, which the cases always give in lower case.
+ */
     private static Reply comparable(Reply reply, Query query) {
         return reply.withSections(
                 comparable(reply.answers(), query),
@@ -186,7 +200,9 @@ class ZoneConformanceTest {
         }
     }
 
-    /** Read when the first case needs them: there may be none. */
+    /**
+ * A lazy holder, because the fixture file may be absent.
+ */
     private static final class Fixtures {
         private static final JsonNode ALL = Cases.read("dns-fixtures.json").path("fixtures");
     }
@@ -206,7 +222,9 @@ class ZoneConformanceTest {
             return json.path("kind").asText().equals("oracle-file");
         }
 
-        /** The fixture and the name that its zone is served under. */
+        /**
+ * Returns the case's zone text and origin.
+ */
         Served served() {
             String fixture = json.path("fixture").asText();
             String text = Fixtures.ALL.path(fixture).path("data").path("zone_text").asText();

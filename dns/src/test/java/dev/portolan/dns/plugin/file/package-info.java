@@ -1,4 +1,6 @@
-/** Tests of the plugin {@code file}, against what CoreDNS answers. */
+/**
+ * Tests of the {@code file} plugin, including conformance with CoreDNS.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.file;
 

@@ -24,12 +24,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What {@code forward} does with upstreams that answer nonsense. */
+/**
+ * Tests {@code forward} against an upstream whose responses do not match the query.
+ */
 class BadUpstreamIT {
     private static final int CLIENTS = 8;
     private static final int ATTEMPTS = 2;
 
-    /** However many connections there are: another one would answer no better. */
+    /**
+ * Unlike a closed connection, a mismatched response must not cause a retry on every pooled connection.
+ */
     @Test
     void isAskedOnceForEachAttemptWhenItAnswersSomethingElse() throws IOException {
         var together = new CyclicBarrier(CLIENTS);

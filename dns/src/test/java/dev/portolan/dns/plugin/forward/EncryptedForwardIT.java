@@ -31,7 +31,9 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** How {@code forward} asks upstreams over TLS and HTTPS, and whom it trusts. */
+/**
+ * Tests {@code forward} over TLS and HTTPS, including certificate verification.
+ */
 class EncryptedForwardIT {
     private final Forwarding forwarding = new Forwarding();
 
@@ -100,7 +102,9 @@ class EncryptedForwardIT {
         assertThat(methods).containsExactly("POST", "POST", "GET", "GET");
     }
 
-    /** Once with the length of the body, and once in chunks. */
+    /**
+ * Answers a DoH request, alternating between Content-Length and chunked encoding.
+ */
     private static void answer(HttpExchange exchange, List<String> methods) throws IOException {
         try (exchange) {
             methods.add(exchange.getRequestMethod());
@@ -116,7 +120,9 @@ class EncryptedForwardIT {
         }
     }
 
-    /** A key for {@code dns.example}, and its certificate beside it in {@code ca.pem}. */
+    /**
+ * Creates a key store for {@code dns.example} and exports its certificate to {@code ca.pem}.
+ */
     private static Path keys(Path folder) throws IOException, InterruptedException {
         Path store = folder.resolve("keys.p12");
         keytool(

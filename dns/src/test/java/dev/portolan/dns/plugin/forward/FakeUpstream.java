@@ -24,7 +24,9 @@ import java.util.function.UnaryOperator;
 
 import javax.net.ServerSocketFactory;
 
-/** A name server that says what a test wants, over UDP and over streams on the same port. */
+/**
+ * A DNS server with scripted responses that listens on one port for both UDP and TCP.
+ */
 final class FakeUpstream implements AutoCloseable {
     private final ServerSocket server;
     private final DatagramSocket datagrams;
@@ -35,9 +37,10 @@ final class FakeUpstream implements AutoCloseable {
     private volatile int longestDatagram = 4096;
 
     /**
-     * @param streams makes the listener for streams, perhaps with TLS
-     * @param answer of a query; nothing for silence
-     */
+ * Starts the server on a free loopback port.
+ * @param streams creates the TCP or TLS listener
+ * @param answer maps a query to its response, or to empty to send none
+ */
     FakeUpstream(ServerSocketFactory streams, UnaryOperator<Optional<Message>> answer)
             throws IOException {
         this.answer = answer;
@@ -52,7 +55,9 @@ final class FakeUpstream implements AutoCloseable {
         return new FakeUpstream(ServerSocketFactory.getDefault(), answer);
     }
 
-    /** Answers every question with 192.0.2.{@code last}. */
+    /**
+ * Starts a server that answers every query with 192.0.2.{@code lastOctet}.
+ */
     static FakeUpstream withAddress(int last) throws IOException {
         return answering(query -> query.map(message -> address(message, last)));
     }
@@ -65,7 +70,9 @@ final class FakeUpstream implements AutoCloseable {
         answer = other;
     }
 
-    /** Cuts datagrams in the middle, as bad middle boxes do. */
+    /**
+ * Truncates UDP responses without setting the TC flag, as broken middleboxes do.
+ */
     void cutDatagrams(int length) {
         longestDatagram = length;
     }
@@ -78,12 +85,13 @@ final class FakeUpstream implements AutoCloseable {
         return asked.get();
     }
 
-    /** How many sockets questions came from. */
+    /**
+ * Returns the number of distinct client sockets seen so far.
+ */
     int clients() {
         return clients.size();
     }
 
-    /** How many connections have ended. */
     int closed() {
         return closed.get();
     }

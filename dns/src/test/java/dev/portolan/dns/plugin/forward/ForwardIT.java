@@ -29,7 +29,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What {@code forward} does with upstreams that answer, refuse, are slow or are gone. */
+/**
+ * Tests connection reuse, upstream selection, health checks and failover of {@code forward} over real sockets.
+ */
 class ForwardIT {
     private final Forwarding forwarding = new Forwarding();
 

@@ -14,19 +14,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The plugin {@code forward} with its upstreams, for as long as a test lasts, and its client. */
+/**
+ * A test fixture that starts {@code forward} plugins, queries them, and closes them and their upstreams afterwards.
+ */
 final class Forwarding implements AutoCloseable {
     private final List<AutoCloseable> open = new ArrayList<>();
 
-    /** Closes it after the test. */
     <T extends AutoCloseable> T keep(T upstream) {
         open.add(upstream);
         return upstream;
     }
 
     /**
-     * @param text one or more directives, in a block for the root
-     */
+ * Starts a plugin in a server block for the root zone.
+ * @param text one or more {@code forward} directives
+ */
     Plugin plugin(String text) {
         var parts = new ServerParts();
         Plugin plugin = Setups.plugin(new ForwardSetup(), text, () -> Instant.EPOCH, parts);
@@ -43,7 +45,9 @@ final class Forwarding implements AutoCloseable {
                 Requests.of(question()), request -> Reply.failure(ResponseCode.REFUSED, "", ""));
     }
 
-    /** Of the first address in a reply, by which upstreams are told apart; -1 without one. */
+    /**
+ * Returns the last octet of the first answer, which identifies the fake upstream, or -1 if there is no answer.
+ */
     static int lastByte(Reply reply) {
         return reply.answers().isEmpty() ? -1 : reply.answers().getFirst().dataCopy()[3];
     }

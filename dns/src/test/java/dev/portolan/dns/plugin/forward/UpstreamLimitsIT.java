@@ -23,7 +23,9 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Upstreams whose answers never end. */
+/**
+ * Tests the time and size limits on upstream responses.
+ */
 @Timeout(60)
 class UpstreamLimitsIT {
     @ParameterizedTest
@@ -45,7 +47,7 @@ class UpstreamLimitsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "x, 9000, too long a line",
+        "x, 9000, line is too long",
         "a: b|, 200, too many headers",
         "content-length: 65536||, 1, 65536 bytes"
     })

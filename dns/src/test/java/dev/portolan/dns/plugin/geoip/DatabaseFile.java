@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Writes a small file in the MaxMind DB format 2.0: one IPv4 network of 8 bits, and its record. */
+/**
+ * Writes a minimal test database in MaxMind DB 2.0 format, with a single IPv4 /8 network.
+ */
 public final class DatabaseFile {
     private static final int NODES = 8;
     private static final byte[] METADATA_START = {
@@ -21,14 +23,15 @@ public final class DatabaseFile {
     private DatabaseFile() {}
 
     /**
-     * @param network its first byte
-     */
+ * Writes a database that maps the /8 network with the given first octet to {@code record}.
+ */
     public static void write(Path file, int network, Map<String, Object> record)
             throws IOException {
         var database = new DatabaseFile();
         for (int bit = 0; bit < NODES; bit++) {
             boolean right = (network >> (7 - bit) & 1) == 1;
-            // The last node leads to the data, which begins 16 bytes after the tree.
+            // The last node points to the data section, which begins 16 bytes after the search
+            // tree.
             int next = bit == NODES - 1 ? NODES + 16 : bit + 1;
             database.node(right ? NODES : next);
             database.node(right ? next : NODES);
@@ -104,7 +107,9 @@ public final class DatabaseFile {
         }
     }
 
-    /** The type and the size of what follows; types above 7 have a byte of their own. */
+    /**
+ * Writes the type and size of the next value. Types above 7 and sizes from 29 each need an extra byte.
+ */
     private void control(int type, int size) {
         int written = Math.min(size, 29);
         bytes.write((type > 7 ? 0 : type << 5) | written);

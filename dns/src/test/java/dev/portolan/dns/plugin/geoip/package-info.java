@@ -1,4 +1,6 @@
-/** Lookups in a small database that the test writes. */
+/**
+ * Tests of the {@code geoip} plugin, with a small generated database.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.geoip;
 

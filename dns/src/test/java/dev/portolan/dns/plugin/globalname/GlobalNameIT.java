@@ -27,7 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The strategy Geo with a database of networks, as dig sees it for clients of a resolver. */
+/**
+ * Tests the Geo strategy end to end, with a GeoIP database and {@code dig +subnet}.
+ */
 @Timeout(60)
 class GlobalNameIT {
     @TempDir Path folder;
@@ -98,7 +100,7 @@ class GlobalNameIT {
             fleet.member("lon", "10.0.0.0/8", false, "");
             await().untilAsserted(() ->
                     assertThat(ask(port, "81.2.3.0/24"))
-                            .as("London does not answer: the next is for Europe")
+                            .as("falls back to the cluster for Europe when London is not ready")
                             .contains("shop.example.org. 30 IN A 192.0.2.1"));
             fleet.member("fra", "10.0.0.0/8", false, "");
             await().untilAsserted(() ->

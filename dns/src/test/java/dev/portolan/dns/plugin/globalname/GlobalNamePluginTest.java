@@ -41,7 +41,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** What GlobalNames answer, of objects as people write them. */
+/**
+ * Tests the responses of the {@code globalname} plugin for GlobalName and DNSEndpoint manifests.
+ */
 final class GlobalNamePluginTest {
     private static final Namespace SHOP = new Namespace("shop");
 
@@ -204,7 +206,7 @@ final class GlobalNamePluginTest {
         assertThat(hosts("shop.example.org.", "10.1.1.1")).containsExactly(1);
         member("fra", false, "");
         assertThat(hosts("shop.example.org.", "10.1.1.1"))
-                .as("nobody answers: the last known is better than nothing")
+                .as("serves the last known address when no listed cluster is ready")
                 .containsExactly(3);
         member("tyo", true, "{\"key\": \"portolan.dev/drained\", \"effect\": \"NoExecute\"}");
         member("fra", true, "");
@@ -288,7 +290,7 @@ final class GlobalNamePluginTest {
         federation();
         name("web", "a.b.example.org", "");
         name("later", "a.b.example.org", ", \"strategy\": \"Sticky\"");
-        assertThat(hosts("A.b.example.org.", "10.1.1.1")).as("the older one counts").hasSize(3);
+        assertThat(hosts("A.b.example.org.", "10.1.1.1")).as("the older GlobalName wins").hasSize(3);
         assertThat(ask("b.example.org.", RecordType.A, "10.1.1.1").code())
                 .as("an empty non-terminal")
                 .isEqualTo(ResponseCode.NOERROR);
@@ -384,7 +386,7 @@ final class GlobalNamePluginTest {
         name("web", "shop.example.org", "");
         records("shop TXT hello", "www CNAME shop.example.org");
         assertThat(ask("shop", RecordType.TXT).answers()).hasSize(1);
-        assertThat(ask("www", RecordType.A).clientOnly()).as("no cache may share it").isTrue();
+        assertThat(ask("www", RecordType.A).clientOnly()).as("a CNAME to a GlobalName is client-specific").isTrue();
     }
 
     @Test

@@ -39,7 +39,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A server that asks another one over gRPC, as dig sees it. */
+/**
+ * Tests forwarding over gRPC end to end, with {@code dig} and {@code dnsperf} as clients.
+ */
 @Timeout(120)
 class GrpcIT {
     private static final String UPSTREAM =
@@ -145,7 +147,6 @@ class GrpcIT {
                 .contains("coredns_grpc_request_duration_seconds_bucket");
     }
 
-    /** All questions share a connection. */
     @Test
     void manyQuestionsAtOnceAreAllAnswered() throws Exception {
         int upstream = serve(UPSTREAM.formatted("127.0.0.1", ""));
@@ -171,7 +172,9 @@ class GrpcIT {
                 .contains("NOERROR 10000");
     }
 
-    /** With a server of gRPC's own library, which says "not found" as programs do, not as DNS. */
+    /**
+ * The upstream is a grpc-java server that reports a missing name with a gRPC status instead of a DNS response code.
+ */
     @Test
     @EnabledOnOs(OS.LINUX)
     void aSocketOnThisMachineAndAStatusForWhatIsNotThere() throws Exception {
@@ -227,7 +230,9 @@ class GrpcIT {
         return serve(".:0 {\nbind 127.0.0.1\n" + directives + "\n}\n");
     }
 
-    /** Returns the port. */
+    /**
+ * Starts a DNS server and returns its port.
+ */
     private int serve(String corefile) throws IOException {
         DnsServer server = Servers.start(corefile, registry);
         open.add(server);

@@ -27,7 +27,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** What CoreDNS answers for a cluster: measured, and from the tables of its tests. */
+/**
+ * Checks cluster DNS responses against CoreDNS's test tables and against responses recorded from a running CoreDNS.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class AnswerConformanceTest {
     private static final Map<String, String> EXCLUDED = Cases.exclusions("kubernetes-excluded.txt");
@@ -75,7 +77,9 @@ class AnswerConformanceTest {
         Cases.report("dns-kubernetes", PASSED.get(), EXCLUDED.size());
     }
 
-    /** The name that leads out of the cluster has an address, whatever type is asked for. */
+    /**
+ * Answers the fixtures' ExternalName target with an A record, regardless of the query type.
+ */
     private static Reply outside(Request request) {
         DomainName name = request.query().name();
         return name.equals(DomainName.parse("ext.interwebs.test."))

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes the Corefile that a case was measured with, or that does what CoreDNS's test sets. */
+/**
+ * Builds the Corefile for a conformance case: the one that it was recorded with, or the equivalent of the setup in CoreDNS's test.
+ */
 final class Corefiles {
     private Corefiles() {}
 

@@ -25,7 +25,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What no case of CoreDNS has. */
+/**
+ * Tests behavior of the {@code kubernetes} plugin that the CoreDNS conformance cases do not cover.
+ */
 class KubernetesPluginTest {
     private static final ClusterFixture CLUSTER =
             new ClusterFixture()

@@ -26,8 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * What the project coredns/ci expects of a live cluster, and the examples of the specifications
- * (1.1.0 for a cluster, KEP-1645 for a cluster set).
+ * Replays the live-cluster tests of coredns/ci, and the examples of the Kubernetes DNS specification 1.1.0 and KEP-1645, against in-memory fixtures.
  */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class LiveClusterConformanceTest {
@@ -102,7 +101,9 @@ class LiveClusterConformanceTest {
                 : Reply.failure(ResponseCode.NXDOMAIN, "outside", "");
     }
 
-    /** The manifests of coredns/ci, with the client as a pod in one of the namespaces. */
+    /**
+ * Loads the manifests of coredns/ci, and adds the test client as a pod in {@code test-1}.
+ */
     private static ClusterFixture testedCluster() {
         var cluster = new ClusterFixture();
         cluster.object("Pod", "test-1/client", "{status:{phase:'Running',podIP:'127.0.0.1'}}");
@@ -119,7 +120,7 @@ class LiveClusterConformanceTest {
                         cluster.object("Service", path, "{spec:" + object.path("spec") + "}");
                 case "Endpoints" -> cluster.object("EndpointSlice", path, slice(object));
                 default -> {
-                    // The addresses of pods are made by a real cluster.
+                    // Skip other kinds: only a real cluster assigns pod IPs.
                 }
             }
         }

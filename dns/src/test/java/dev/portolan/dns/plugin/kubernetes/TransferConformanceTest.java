@@ -20,7 +20,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 import java.util.List;
 
-/** The cluster's zone as secondaries get it. */
+/**
+ * Checks zone transfers of a cluster zone against CoreDNS's.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class TransferConformanceTest {
     private static final Query ALL = Query.of(DomainName.parse("cluster.local."), RecordType.AXFR);
@@ -51,7 +53,9 @@ class TransferConformanceTest {
                 .isEqualTo(ResponseCode.REFUSED);
     }
 
-    /** With runs of zeros in addresses left out, as Go writes them. */
+    /**
+ * Formats a record as Go does, with zero groups in IPv6 addresses compressed.
+ */
     private static String text(ResourceRecord record) {
         return record.toString().replaceAll("\\s+", " ").replaceAll(":0(:0)+:", "::");
     }

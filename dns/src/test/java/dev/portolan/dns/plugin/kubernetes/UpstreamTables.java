@@ -7,8 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.regex.Pattern;
 
 /**
- * CoreDNS's own tests compare only the primary server of a SOA, and their tables have other fields
- * that it never answers. These are put right here, as they were measured.
+ * Corrects the expected records in CoreDNS's test tables to match a running CoreDNS. Its own tests compare only the primary server of an SOA record, so the tables contain other SOA fields that it never returns.
  */
 final class UpstreamTables {
     private static final Pattern MINIMUM = Pattern.compile("( SOA .* 86400) \\d+$");

@@ -1,4 +1,6 @@
-/** Tests of the plugins that have names of a Kubernetes cluster. */
+/**
+ * Tests of the {@code kubernetes} plugin and the plugins that depend on it.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.kubernetes;
 

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** How CoreDNS takes formats apart. */
+/**
+ * Runs CoreDNS's test cases for parsing log formats.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class LogFormatConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();

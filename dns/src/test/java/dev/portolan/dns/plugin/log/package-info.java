@@ -1,4 +1,6 @@
-/** The lines of the query log. */
+/**
+ * Tests of the query log format.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.log;
 

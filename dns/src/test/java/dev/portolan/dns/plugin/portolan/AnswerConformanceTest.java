@@ -24,7 +24,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** Answers of CoreDNS's multicluster plugins and of KEP-1645, read back by dnsjava. */
+/**
+ * Compares responses, decoded by dnsjava, with those of CoreDNS's multicluster plugins and the examples in KEP-1645.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class AnswerConformanceTest {
     private static final Map<String, String> EXCLUDED = Cases.exclusions("dns-excluded.txt");
@@ -78,9 +80,8 @@ class AnswerConformanceTest {
     }
 
     /**
-     * Whether a case measured in a zone of one cluster holds in one of a cluster set: no endpoints,
-     * no aliases.
-     */
+ * Returns true if a single-cluster case also applies to a cluster set, because it involves no endpoint names or ExternalName services.
+ */
     private static boolean meansTheSameInBoth(JsonNode json) {
         DomainName name = DomainName.parse(json.path("qname").asText());
         DomainName zone = DomainName.parse("cluster.local.");

@@ -41,14 +41,18 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** What a client is told of several members that export a service, and why. */
+/**
+ * Tests the selection and order of addresses when several member clusters export a service.
+ */
 final class ChoiceTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final DomainName CART = DomainName.parse("cart.shop.svc.clusterset.local.");
     private static final ClusterName FRA = new ClusterName("fra");
     private static final ClusterName TYO = new ClusterName("tyo");
 
-    /** From inside {@code tyo} the way to {@code fra} is long, and the other way round. */
+    /**
+ * {@code fra} and {@code tyo} are 220 ms apart in both directions.
+ */
     private static final LatencyMatrix LATENCY =
             new LatencyMatrix(Map.of(FRA, Map.of(TYO, 220.0), TYO, Map.of(FRA, 220.0)));
 
@@ -67,7 +71,9 @@ final class ChoiceTest {
                 NOW);
     }
 
-    /** {@code shop/cart}. */
+    /**
+ * Returns the service {@code shop/cart}.
+ */
     static ImportedService cart(Exporter... exporters) {
         return new ImportedService(
                 ServiceName.of("shop", "cart"),
@@ -153,7 +159,7 @@ final class ChoiceTest {
         Reply fromTokyo = ask(choice, from("10.2.3", 24));
         assertThat(addresses(fromTokyo)).containsExactly("192.0.2.2", "192.0.2.1");
         assertThat(fromTokyo.options().getFirst().data())
-                .as("good for all of 10.2.0.0/16")
+                .as("ECS scope covers 10.2.0.0/16")
                 .containsExactly(0, 1, 24, 16, 10, 2, 3);
         assertThat(addresses(ask(choice, from("10.1.3", 24))))
                 .containsExactly("192.0.2.1", "192.0.2.2");
@@ -190,7 +196,7 @@ final class ChoiceTest {
                         .filter(reply -> addresses(reply).getFirst().equals("192.0.2.2"))
                         .count();
 
-        assertThat(roomy).as("three times as often").isBetween(650L, 850L);
+        assertThat(roomy).as("tyo has three times the free capacity of fra").isBetween(650L, 850L);
     }
 
     @Test

@@ -21,9 +21,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes a catalogue of the ServiceImports and EndpointSlices of a fixture's exposed namespace. */
+/**
+ * Builds a service catalog from the ServiceImports and EndpointSlices in the namespace {@code testns} of a CoreDNS test fixture.
+ */
 final class FixtureCatalog {
-    /** The member that the fixture's imports are in. */
+    /**
+ * The member cluster that imports the fixture's services.
+ */
     static final ClusterName IMPORTER = new ClusterName("importer");
 
     private FixtureCatalog() {}

@@ -27,7 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** For whom, and until when, an answer may be given again. */
+/**
+ * Tests for which clients, and for how long, a cached cluster set response may be reused.
+ */
 final class HoldingTest {
     private static final Duration LONGEST = Duration.ofHours(1);
     private static final ClusterName FRA = new ClusterName("fra");
@@ -50,7 +52,9 @@ final class HoldingTest {
                     ClientLocation.anywhere(),
                     new Random(1));
 
-    /** A state that is the newest for as long as somebody says so. */
+    /**
+ * A catalog source whose revision and staleness the test controls.
+ */
     private static final class Source implements CatalogSource {
         private ServiceCatalog catalog = at(7);
         private Duration staleness = Duration.ZERO;
@@ -86,12 +90,12 @@ final class HoldingTest {
     void whatMayBeOutOfDateIsGivenAgainUntilItIsConfirmedOrTooOld() throws Exception {
         Reply.Repeat fresh = ask();
         source.staleness = Duration.ofMinutes(1);
-        assertThat(holds(fresh)).as("says nothing of its age").isFalse();
+        assertThat(holds(fresh)).as("response without a stale marker").isFalse();
 
         Reply.Repeat stale = ask();
         assertThat(holds(stale)).isTrue();
         source.staleness = LONGEST.plusSeconds(1);
-        assertThat(holds(stale)).as("too old").isFalse();
+        assertThat(holds(stale)).as("beyond the staleness limit").isFalse();
         source.staleness = Duration.ZERO;
         assertThat(holds(stale)).as("confirmed").isFalse();
         assertThat(holds(fresh)).isTrue();
@@ -113,7 +117,7 @@ final class HoldingTest {
                 plugin.serve(
                         Requests.of(query),
                         _ -> {
-                            throw new AssertionError("it is for this plugin to answer");
+                            throw new AssertionError("the query must not reach the next plugin");
                         });
         assertThat(reply.answers()).hasSize(1);
         return reply.delivery().repeat().orElseThrow();

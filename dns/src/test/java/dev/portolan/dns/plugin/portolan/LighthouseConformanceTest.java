@@ -42,8 +42,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The tests of Submariner's Lighthouse, by code and answers: it has neither a SOA record with what
- * does not exist nor addresses beside SRV records, which helps nobody.
+ * Runs the test cases of Submariner's Lighthouse. Only the rcode and the answer section are compared, because Lighthouse omits the SOA from negative responses and the addresses from SRV responses.
  */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class LighthouseConformanceTest {
@@ -176,7 +175,9 @@ class LighthouseConformanceTest {
                 endpoints);
     }
 
-    /** The cases have lost the endpoints that the tests add as they run; their titles name them. */
+    /**
+ * Infers endpoints from a case's title. The original tests add them at run time, so the extracted cases lack them.
+ */
     private static List<Endpoint> lost(String title) {
         if (title.contains("no endpoint")) {
             return List.of();
@@ -190,7 +191,9 @@ class LighthouseConformanceTest {
         return StreamSupport.stream(array.spliterator(), false).map(JsonNode::asText).toList();
     }
 
-    /** A case as it was meant: in some, a constant of Go stands where a protocol was. */
+    /**
+ * A test case, with unresolved Go constants replaced by protocol names.
+ */
     record Case(JsonNode json) {
         Case {
             ObjectNode meant = json.deepCopy();

@@ -28,7 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** What secondaries are given of the cluster set, by the schema of its names. */
+/**
+ * Tests which names a transferred cluster set zone contains under each naming schema.
+ */
 class LighthouseZoneTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final List<ServicePort> PORTS = List.of(new ServicePort("http", "TCP", 80));

@@ -14,7 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Instant;
 
-/** Which lines the directive takes, and what it says of others. */
+/**
+ * Tests the parsing of the {@code portolan} directive and its error messages.
+ */
 class PortolanSetupTest {
     @ParameterizedTest
     @ValueSource(

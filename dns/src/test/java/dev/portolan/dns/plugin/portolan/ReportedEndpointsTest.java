@@ -34,7 +34,9 @@ import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** Answers for unusual and oversized reports of a member. */
+/**
+ * Tests responses for unusual and oversized services reported by a member cluster.
+ */
 final class ReportedEndpointsTest {
     private static final DomainName ZONE = DomainName.parse("clusterset.local.");
     private static final Namespace SHOP = new Namespace("shop");

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The services that the examples of KEP-1645 speak of. */
+/**
+ * Builds a catalog with the services used in the examples of KEP-1645.
+ */
 final class SpecificationCatalog {
     private static final ServicePort HTTPS = new ServicePort("https", "TCP", 443);
 

@@ -1,4 +1,6 @@
-/** Tests of the answers for the cluster set. */
+/**
+ * Tests of the {@code portolan} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.portolan;
 

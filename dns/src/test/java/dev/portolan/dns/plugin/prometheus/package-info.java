@@ -1,4 +1,6 @@
-/** Metrics under the names that dashboards ask for. */
+/**
+ * Tests of the {@code prometheus} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.prometheus;
 

@@ -21,11 +21,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
-/** One row of the tables of CoreDNS's rewrite plugin, and what its fields mean. */
+/**
+ * A row of the table-driven tests of CoreDNS's rewrite plugin, with typed access to its fields.
+ */
 record RewriteCase(JsonNode json) {
     static final String IPV4_CLIENT = "10.240.0.1";
 
-    /** The name of the table: {@code .../name_test.go:TABLE#ROW@LINE}. */
+    /**
+ * Extracts the table name from the source reference {@code .../name_test.go:TABLE#ROW@LINE}.
+ */
     String table() {
         return json.path("source").asText().replaceAll(".*:|#.*", "");
     }
@@ -59,7 +63,9 @@ record RewriteCase(JsonNode json) {
         };
     }
 
-    /** Rows have records as calls of a function: {@code {"call": "test.A", "args": ["..."]}}. */
+    /**
+ * Parses records, which a row stores as Go calls: {@code {"call": "test.A", "args": ["..."]}}.
+ */
     List<ResourceRecord> records(String field) throws IOException {
         List<ResourceRecord> records = new ArrayList<>();
         for (JsonNode call : field(field)) {
@@ -69,7 +75,9 @@ record RewriteCase(JsonNode json) {
         return records;
     }
 
-    /** The rule's own words, as they stand in a Corefile. */
+    /**
+ * Returns the rule's arguments in Corefile syntax.
+ */
     String args() {
         return words(field("args"));
     }
@@ -86,7 +94,9 @@ record RewriteCase(JsonNode json) {
         return request(query, IPV4_CLIENT, Request.Whole.NOTHING);
     }
 
-    /** As CoreDNS's tests send them. */
+    /**
+ * Builds a request with the ports and server address that CoreDNS's tests use.
+ */
     static Request request(Query query, String client, Request.Whole whole) {
         return new Request(
                 query,

@@ -33,8 +33,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * Rows of the tables that CoreDNS holds its rewrite plugin against. Where a row has only what goes
- * in and what comes out, the rules are those that its names speak of.
+ * Runs the table-driven tests of CoreDNS's rewrite plugin. Some rows contain only input and output; their rules are reconstructed here from the names they use.
  */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class RewriteConformanceTest {
@@ -142,7 +141,9 @@ class RewriteConformanceTest {
         Cases.report("rewrite", PASSED.get(), 0);
     }
 
-    /** The name in the answer, after one that was asked for instead. */
+    /**
+ * Checks the owner name in the response to a rewritten query.
+ */
     private static void owners(RewriteCase given) {
         Plugin plugin =
                 Plugins.of(
@@ -180,7 +181,9 @@ class RewriteConformanceTest {
                                 .inClass(given.recordClass("toC")));
     }
 
-    /** What a reply says after its names have been turned back; the question is what next sees. */
+    /**
+ * Checks the restored names in the response or, for a {@code noRevert} row, the name that the next plugin receives.
+ */
     private static void reply(RewriteCase given, String rule) throws IOException {
         List<ResourceRecord> answers = given.records("answer");
         List<ResourceRecord> extra = given.records("extra");

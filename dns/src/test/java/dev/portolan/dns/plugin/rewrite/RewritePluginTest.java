@@ -22,7 +22,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.List;
 
 class RewritePluginTest {
-    /** An alias at the name that is asked for, to a name below it. */
+    /**
+ * Sends a query through the rules to a stub that answers with {@code NAME CNAME host.NAME}.
+ */
     private static Reply ask(String rules, String name) {
         return Plugins.of("rewrite", rules)
                 .serve(
@@ -109,9 +111,9 @@ class RewritePluginTest {
                     """
                     rewrite name a.org                  | name rules do not take 1 arguments
                     rewrite name regex ( b              | "(" is not a regular expression
-                    rewrite name regex a {1}            | "{1}" has more places than
+                    rewrite name regex a {1}            | "{1}" has more placeholders than
                     rewrite ttl a.org 30-10             | invalid TTL '30-10'
-                    rewrite edns0 local set 70000 a     | "70000" is not the code of an option
+                    rewrite edns0 local set 70000 a     | "70000" is not an EDNS option code
                     rewrite type A NONSENSE             | "NONSENSE" is not a record type
                     rewrite flag a b                    | invalid rule type "flag"
                     """)

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The options of EDNS that a {@link RewriteCase} speaks of, and those that rules make of them. */
+/**
+ * Computes the expected and actual EDNS options for a {@link RewriteCase}.
+ */
 final class RewrittenOptions {
     private RewrittenOptions() {}
 
@@ -24,7 +26,9 @@ final class RewrittenOptions {
         return options(given.field("toOpts"));
     }
 
-    /** The options that come back from a server that sends back those that it gets. */
+    /**
+ * Applies the rules in front of a stub that echoes the query's options, and returns the options of the response.
+ */
     static List<EdnsOption> returned(RewriteCase given, List<String> rules) {
         boolean hasOpt = !given.table().equals("edns0NoOPTRevertTests");
         Query query =
@@ -73,7 +77,9 @@ final class RewrittenOptions {
         return options;
     }
 
-    /** As it goes over the wire: without the bytes that the prefix leaves out. */
+    /**
+ * Encodes a client subnet in wire format, which omits the address bytes beyond the prefix.
+ */
     private static EdnsOption subnet(JsonNode node) {
         int bits = node.path("SourceNetmask").asInt();
         var data = new ByteArrayOutputStream();

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** Which rules CoreDNS takes and which it refuses. */
+/**
+ * Checks that the parser accepts and rejects the same rewrite rules as CoreDNS.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class RuleConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
@@ -51,7 +53,9 @@ class RuleConformanceTest {
     }
 
     record Case(JsonNode json) {
-        /** Tables of one kind of rule leave its name out. */
+        /**
+ * Returns the mode and field, which CoreDNS's tables for a single rule type omit.
+ */
         private String field() {
             String source = json.path("source").asText();
             String mode = json.path("expected").path("next").asText();

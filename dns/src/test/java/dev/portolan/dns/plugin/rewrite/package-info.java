@@ -1,4 +1,6 @@
-/** Rules, against queries and replies. */
+/**
+ * Tests of the {@code rewrite} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.rewrite;
 

@@ -1,4 +1,6 @@
-/** Tests of the plugin {@code secondary}. */
+/**
+ * Tests of the {@code secondary} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.secondary;
 

@@ -1,4 +1,6 @@
-/** Tests beside what they test. */
+/**
+ * Tests of the {@code sign} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.sign;
 

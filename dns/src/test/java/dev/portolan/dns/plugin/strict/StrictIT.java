@@ -29,7 +29,9 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** With {@code strict}, signed zones are answered from as Knot does it, proof for proof. */
+/**
+ * Checks that, with {@code strict}, responses from signed zones match those of Knot DNS, including denial-of-existence proofs.
+ */
 @Timeout(180)
 class StrictIT {
     private static final List<String> QUESTIONS =
@@ -126,9 +128,8 @@ class StrictIT {
     }
 
     /**
-     * Code, flags and records, sorted. Knot leaves out the name servers of its own zone, which
-     * nobody has asked for.
-     */
+ * Returns the rcode, flags and sorted records. The zone's own NS records are removed because Knot omits them from the authority section.
+ */
     private static String answer(int port, String question) throws Exception {
         String[] words = question.split(" ");
         return dig(

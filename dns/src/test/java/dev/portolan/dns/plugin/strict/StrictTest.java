@@ -34,7 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What is answered without and with {@code strict}: the code, and how many records. */
+/**
+ * Compares the rcode and answer count of responses with and without {@code strict}.
+ */
 class StrictTest {
     @TempDir private Path folder;
 
@@ -128,7 +130,9 @@ class StrictTest {
                 .isEqualTo(strictly);
     }
 
-    /** An alias that leads to nothing; ANY; and a zone that has no names yet. */
+    /**
+ * Covers a CNAME whose target lacks the queried type, an ANY query, and a zone with only an apex.
+ */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

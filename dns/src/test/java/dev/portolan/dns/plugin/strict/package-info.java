@@ -1,4 +1,6 @@
-/** Answers with and without {@code strict}, beside those of another server. */
+/**
+ * Tests of the {@code strict} plugin, including a comparison with Knot DNS.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.strict;
 

@@ -32,14 +32,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Rows of the tables that CoreDNS holds its template plugin against. Where a row has no Corefile,
- * one is written from its fields.
+ * Runs the table-driven tests of CoreDNS's template plugin. For a row without a Corefile, one is generated from the row's fields.
  */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class TemplateConformanceTest {
     private static final AtomicInteger PASSED = new AtomicInteger();
 
-    /** What the tables have where the next plugin answers. */
+    /**
+ * The rcode with which CoreDNS's tests mark a response from the next plugin.
+ */
     private static final int NEXT = 3841;
 
     static Stream<Case> cases() {
@@ -131,9 +132,8 @@ class TemplateConformanceTest {
         }
 
         /**
-         * Texts inside of calls: of {@code MustCompile(text)} or of {@code newTemplate(name,
-         * text)}.
-         */
+ * Appends a Corefile line for the text of each Go call {@code MustCompile(text)} or {@code newTemplate(name, text)}.
+ */
         private static void calls(JsonNode calls, String property, int text, StringBuilder lines) {
             for (JsonNode call : calls) {
                 JsonNode made = text == 0 ? call : call.path("args").path(0);

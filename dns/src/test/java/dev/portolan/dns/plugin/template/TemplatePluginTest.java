@@ -119,10 +119,10 @@ class TemplatePluginTest {
             delimiter = '|',
             textBlock =
                     """
-                    answer "{{ .Name"           | could not compile template: an action without its end
+                    answer "{{ .Name"           | could not compile template: unclosed action
                     match (                     | "(" is not a regular expression
                     expr name( == 1             | unexpected '=='
-                    var name 1                  | there is something else that is called name
+                    var name 1                  | "name" is already defined
                     rcode NONSENSE              | invalid response code NONSENSE
                     nonsense                    | unknown property 'nonsense'
                     """)

@@ -1,4 +1,6 @@
-/** Answers that are written out of the question. */
+/**
+ * Tests of the {@code template} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.template;
 

@@ -28,7 +28,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 
-/** TLS over sockets that do not block, with the JDK's engine and with BoringSSL's. */
+/**
+ * Tests TLS over non-blocking sockets with the JDK and BoringSSL engines.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EnginesIT {
     private static final int SIZE = 4 << 20;
@@ -76,7 +78,7 @@ class EnginesIT {
         for (int at = 0; at < SIZE; at += PART) {
             from.write(ByteBuffer.wrap(sent, at, Math.min(PART, SIZE - at)));
         }
-        assertThat(from.flush()).as("all at once").isFalse();
+        assertThat(from.flush()).as("flushed before the peer has read anything").isFalse();
 
         ByteBuffer received = ByteBuffer.allocate(SIZE);
         while (received.hasRemaining()) {
@@ -95,7 +97,9 @@ class EnginesIT {
         return new TlsLink(new ClearLink(channel), engine, buffers);
     }
 
-    /** For both sides: the client trusts whom the server would trust. */
+    /**
+ * Issues a server certificate. The client reuses the trust manager of these credentials.
+ */
     private Credentials credentials() throws Exception {
         Certificates certificates = new Certificates(folder);
         certificates.issue("server", "EC");
@@ -121,7 +125,7 @@ class EnginesIT {
             return new Engines(credentials, ClientAuthentication.NOCERT, Optional.empty())
                     .newEngine();
         }
-        assumeThat(engines.boring()).as("a build of BoringSSL for this system").isPresent();
+        assumeThat(engines.boring()).as("BoringSSL native library for this platform").isPresent();
         return engines.newEngine();
     }
 }

@@ -1,4 +1,6 @@
-/** Tests of the plugin {@code tls}. */
+/**
+ * Tests of the {@code tls} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.tls;
 

@@ -9,15 +9,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Keeps what it is sent over HTTP. */
+/**
+ * An HTTP server that stands in for a trace collector and records every request.
+ */
 final class FakeCollector implements AutoCloseable {
     private final HttpServer server;
     private final List<Received> received = new CopyOnWriteArrayList<>();
 
     /**
-     * @param what {@code POST /api/v2/spans}
-     * @param body with a character for each byte
-     */
+ * A request that the collector received.
+ * @param what for example {@code POST /api/v2/spans}
+ * @param body the body decoded as ISO 8859-1, which preserves every byte
+ */
     record Received(String what, String body) {
         byte[] bytes() {
             return body.getBytes(StandardCharsets.ISO_8859_1);

@@ -44,7 +44,9 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What collectors are sent of queries, over real HTTP. */
+/**
+ * Tests the spans that collectors receive over real HTTP.
+ */
 @Timeout(120)
 class TraceIT {
     private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -203,13 +205,17 @@ class TraceIT {
         }
     }
 
-    /** Asks a server at a port. */
+    /**
+ * Sends queries to the server on a port.
+ */
     @FunctionalInterface
     private interface Asking {
         void ask(int port) throws Exception;
     }
 
-    /** A server that is asked and closed: then everything has been sent. */
+    /**
+ * Starts a server, runs the action, and closes the server, which flushes all spans.
+ */
     private void serve(String key, String directives, Asking asking) throws Exception {
         try (DnsServer server =
                 DnsServer.start(

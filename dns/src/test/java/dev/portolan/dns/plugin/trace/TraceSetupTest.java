@@ -9,22 +9,24 @@ import dev.portolan.dns.corefile.Corefile;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is wrong with a directive is said with its place. */
+/**
+ * Tests the error messages of the {@code trace} directive.
+ */
 class TraceSetupTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =
                     """
-                    trace jaeger localhost:14268          | 2 | there are zipkin, datadog and otlp
+                    trace jaeger localhost:14268          | 2 | use zipkin, datadog or otlp
                     trace zipkin localhost:1 more         | 2 | Wrong argument count
-                    trace http:///spans                   | 2 | is no endpoint such as
+                    trace http:///spans                   | 2 | invalid endpoint
                     trace {;every x;}                     | 3 | "x" is not a whole number
                     trace {;every -1;}                    | 3 | -1 is not from 0
                     trace {;service;}                     | 3 | Wrong argument count
                     trace {;client_server maybe;}         | 3 | neither true nor false
-                    trace otlp localhost {;client_server;}| 3 | only zipkin knows
-                    trace {;datadog_analytics_rate 0.1;}  | 3 | is for the endpoint type datadog
+                    trace otlp localhost {;client_server;}| 3 | requires the endpoint type zipkin
+                    trace {;datadog_analytics_rate 0.1;}  | 3 | requires the endpoint type datadog
                     trace datadog a {;datadog_analytics_rate 2;} | 3 | must be between 0 and 1
                     trace {;zipkin_max_batch_interval 3;} | 3 | is not a duration
                     trace {;sampler 3;}                   | 3 | sampler

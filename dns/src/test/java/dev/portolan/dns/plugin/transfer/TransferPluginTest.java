@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Who gets how much of a zone, from the two plugins that have a say in it. */
+/**
+ * Tests zone transfers through the {@code transfer} plugin and a zone-serving handler behind it.
+ */
 class TransferPluginTest {
     private static final DomainName ORIGIN = DomainName.parse("example.org.");
 
@@ -63,7 +65,9 @@ class TransferPluginTest {
         assertThat(reply.answers()).hasSize(records);
     }
 
-    /** Over UDP as far as it fits; who has another version than the last one gets everything. */
+    /**
+ * A client with an unknown serial gets the full zone. Over UDP, a response that does not fit is reduced to the SOA.
+ */
     @ParameterizedTest
     @CsvSource({
         "TCP, 6, 1,  6",
@@ -122,7 +126,7 @@ class TransferPluginTest {
     }
 
     private static Reply nobody(Request request) {
-        throw new AssertionError("there is nobody to ask");
+        throw new AssertionError("the query must not reach the next plugin");
     }
 
     private static TransferRule rule(String zone, String network) {

@@ -1,4 +1,6 @@
-/** Tests of the plugin {@code transfer}. */
+/**
+ * Tests of the {@code transfer} plugin.
+ */
 @NullMarked
 package dev.portolan.dns.plugin.transfer;
 

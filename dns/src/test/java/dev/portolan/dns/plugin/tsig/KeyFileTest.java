@@ -31,12 +31,12 @@ class KeyFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "key {                                        | ends where \"{\" is expected",
-                "foo bar {                                    | expected \"key\" and not \"foo\"",
+                "key {                                        | unexpected end of file, expected \"{\"",
+                "foo bar {                                    | expected \"key\", got \"foo\"",
                 "key a { schmecret x; };                      | unexpected token \"schmecret\"",
                 "key a { };                                   | expected secret for key \"a\"",
                 "key a { secret x; }; key a { secret x; };    | key \"a\" redefined",
-                "key a { secret                               | ends where a secret is expected"
+                "key a { secret                               | unexpected end of file, expected a secret"
             })
     void saysWhatIsWrong(String text, String message) {
         assertThatIllegalArgumentException()

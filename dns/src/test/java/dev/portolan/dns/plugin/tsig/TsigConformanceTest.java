@@ -45,7 +45,9 @@ import java.util.stream.Stream;
 
 import javax.crypto.spec.SecretKeySpec;
 
-/** Tables of CoreDNS: which queries must be signed, and what is said about signatures. */
+/**
+ * Runs CoreDNS's table-driven tests for required signatures and TSIG errors.
+ */
 @EnabledIf("dev.portolan.dns.conformance.Cases#present")
 class TsigConformanceTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -168,7 +170,9 @@ class TsigConformanceTest {
         return Opcode.value(name.substring("dns.Opcode".length()).toUpperCase(Locale.ROOT));
     }
 
-    /** Keys as {@code {"$sel":"dns.TypeAXFR"}}. */
+    /**
+ * Parses a Go set whose keys have the form {@code {"$sel":"dns.TypeAXFR"}}.
+ */
     private static Set<Integer> numbers(JsonNode set, String kind, ToIntFunction<String> value) {
         Set<Integer> numbers = new HashSet<>();
         set.fieldNames()

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Signed queries and answers, as dig makes and checks them. */
+/**
+ * Tests TSIG interoperability with {@code dig}.
+ */
 @Timeout(60)
 class TsigIT {
     private static final String SECRET = "NoTCJU+DMqFWywaPyxSijrDEA/eC3nK0xi3AMEZuPVk=";

@@ -8,13 +8,12 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * How to reach one Kubernetes API.
- *
+ * Connection settings for one Kubernetes API server.
  * @param server {@code https://host:port}
- * @param trust knows the server's CA; empty for what Java trusts
- * @param token a bearer token; empty for none
- * @param source the address that connections come from; empty for any
- * @param timeout of one request, connecting included
+ * @param trust a context that trusts the server's certificate authority, or empty for the JVM default
+ * @param token the bearer token, if any
+ * @param source the source address of connections, or empty for any
+ * @param timeout the timeout of one request, including the connect
  */
 public record ApiEndpoint(
         URI server,
@@ -22,7 +21,9 @@ public record ApiEndpoint(
         Optional<String> token,
         Optional<InetAddress> source,
         Duration timeout) {
-    /** Names the server only, so that the token never gets into a log. */
+    /**
+ * Omits the token, to keep it out of logs.
+ */
     @Override
     public String toString() {
         return "ApiEndpoint[" + server + ", token not shown]";

@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The member's API over HTTPS. */
+/**
+ * The HTTPS implementation of {@link AgentApi}.
+ */
 public final class HttpAgentApi implements AgentApi, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpAgentApi.class);
     private static final String GROUPS = "/apis/portolan.dev/v1alpha1";

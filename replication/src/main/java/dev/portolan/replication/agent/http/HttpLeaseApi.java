@@ -15,14 +15,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The leases at the control cluster's API over HTTPS. A renewal is an update with the
- * resourceVersion that the agent knows: a conflict means that somebody has been there since.
+ * The HTTPS implementation of {@link LeaseApi}. A renewal is an update with the last known resourceVersion, so it conflicts if the leader has overwritten the Lease.
  */
 public final class HttpLeaseApi implements LeaseApi, AutoCloseable {
     private final JsonHttp http;
     private final InstantSource wall;
 
-    /** The objects last seen, so that a renewal keeps what others have put on them. */
+    /**
+ * The last version of each Lease, so that a renewal preserves fields set by other clients.
+ */
     private final Map<GroupName, Document> objects = new ConcurrentHashMap<>();
 
     public HttpLeaseApi(ApiEndpoint control, InstantSource wall) {

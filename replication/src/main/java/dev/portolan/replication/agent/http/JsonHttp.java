@@ -12,7 +12,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Optional;
 
-/** JSON requests to one API, each with a deadline. Thread-safe. */
+/**
+ * A minimal JSON client for one API server, with a timeout on each request. Thread-safe.
+ */
 final class JsonHttp implements AutoCloseable {
     private static final int MAX_ANSWER_BYTES = 16 << 20;
 
@@ -31,16 +33,17 @@ final class JsonHttp implements AutoCloseable {
     }
 
     /**
-     * An answer.
-     *
-     * @param body an empty object where the answer was not JSON
-     */
+ * An HTTP response.
+ * @param body the parsed body, or an empty object if it is not JSON
+ */
     record Answer(int code, Document body) {
         boolean isSuccess() {
             return code / 100 == 2;
         }
 
-        /** What went wrong, in the server's words. */
+        /**
+ * Returns the status code and the server's error message.
+ */
         String problem() {
             return "status " + code + " " + body.text("message");
         }
@@ -51,8 +54,8 @@ final class JsonHttp implements AutoCloseable {
     }
 
     /**
-     * @throws ReplicationException when there was no answer
-     */
+ * @throws ReplicationException if no response arrives
+ */
     Answer send(String method, String path, Optional<Document> content) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(endpoint.server().resolve(path))
@@ -72,7 +75,7 @@ final class JsonHttp implements AutoCloseable {
             return new Answer(response.statusCode(), parse(response.body()));
         } catch (IOException e) {
             throw new ReplicationException(
-                    method + " " + endpoint.server() + path + " got no answer", e);
+                    method + " " + endpoint.server() + path + " got no response", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ReplicationException(method + " " + path + " was interrupted", e);

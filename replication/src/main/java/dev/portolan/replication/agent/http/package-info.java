@@ -1,6 +1,5 @@
 /**
- * The agent's requests over plain HTTPS and JSON: its own member's API and, for leases, the control
- * cluster's.
+ * The volume agent's HTTPS clients for its member cluster's API and for the control cluster's Lease objects.
  */
 @NullMarked
 package dev.portolan.replication.agent.http;

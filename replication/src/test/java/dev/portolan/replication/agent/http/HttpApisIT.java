@@ -34,7 +34,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the agent sends, held against a server that keeps objects as Kubernetes does. */
+/**
+ * Tests the agent's HTTP clients against a stub server with Kubernetes' optimistic concurrency.
+ */
 @Timeout(30)
 class HttpApisIT {
     private static final GroupName GROUP = new GroupName(new Namespace("shop"), "orders", "data");
@@ -145,7 +147,7 @@ class HttpApisIT {
         try (var member = new HttpAgentApi(endpoint())) {
             assertThatThrownBy(member::groups)
                     .isInstanceOf(ReplicationException.class)
-                    .hasMessageContaining("/volumegroups got no answer");
+                    .hasMessageContaining("/volumegroups got no response");
         }
     }
 
